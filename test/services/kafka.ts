@@ -1,12 +1,13 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { access, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Admin } from '@platformatic/kafka';
 import { freePort } from './free-port.ts';
+import { installedPeer } from './peer-cache.ts';
 
 const run = promisify(execFile);
 
@@ -18,20 +19,11 @@ export type KafkaBroker = {
   readonly close: () => Promise<void>;
 };
 
-const install = async (): Promise<string> => {
-  const folder = join(tmpdir(), 'lastro-peers', 'kafka-4.1.0');
-  const installed = join(folder, 'installed');
-  const isThere = await access(installed).then(
-    () => true,
-    () => false,
-  );
-  if (isThere) return folder;
-  await mkdir(folder, { recursive: true });
-  const pom = fileURLToPath(new URL('../peers/kafka-pom.xml', import.meta.url));
-  await run('mvn', ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${folder}`]);
-  await writeFile(installed, '');
-  return folder;
-};
+const install = (): Promise<string> =>
+  installedPeer('kafka-4.1.0', (folder) => {
+    const pom = fileURLToPath(new URL('../peers/kafka-pom.xml', import.meta.url));
+    return run('mvn', ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${folder}`]);
+  });
 
 export type KafkaOptions = {
   /** Beside the plain one. */

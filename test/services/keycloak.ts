@@ -1,26 +1,22 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { freePort } from './free-port.ts';
+import { installedPeer } from './peer-cache.ts';
 
 const run = promisify(execFile);
 const version = '26.5.0';
 
 const download = async (): Promise<string> => {
-  const folder = join(tmpdir(), 'lastro-peers');
-  const archive = join(folder, `keycloak-quarkus-dist-${version}.tar.gz`);
-  await mkdir(folder, { recursive: true });
   const artifact = `-Dartifact=org.keycloak:keycloak-quarkus-dist:${version}:tar.gz`;
-  if (!existsSync(archive))
-    await run('mvn', ['-q', '-B', 'dependency:copy', artifact, `-DoutputDirectory=${folder}`], {
-      cwd: folder,
-    });
-  return archive;
+  const folder = await installedPeer(`keycloak-${version}`, (cwd) =>
+    run('mvn', ['-q', '-B', 'dependency:copy', artifact, `-DoutputDirectory=${cwd}`], { cwd }),
+  );
+  return join(folder, `keycloak-quarkus-dist-${version}.tar.gz`);
 };
 
 /** A real Keycloak in development mode. Needs Java and Maven, which fetches it at the first use. */

@@ -1,8 +1,7 @@
 import { execFile } from 'node:child_process';
-import { access, mkdir, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { installedPeer } from './peer-cache.ts';
 
 const run = promisify(execFile);
 
@@ -11,16 +10,9 @@ const run = promisify(execFile);
  * Python 3 with venv, and its package index.
  */
 export const pythonPrograms = async (name: string, version: string, extras = ''): Promise<string> => {
-  const folder = join(tmpdir(), 'lastro-peers', `${name}-${version}`);
-  const programs = join(folder, 'bin');
-  const isThere = await access(join(folder, 'installed')).then(
-    () => true,
-    () => false,
-  );
-  if (isThere) return programs;
-  await mkdir(folder, { recursive: true });
-  await run('python3', ['-m', 'venv', folder]);
-  await run(join(programs, 'python'), ['-m', 'pip', 'install', '-q', `${name}${extras}==${version}`]);
-  await writeFile(join(folder, 'installed'), '');
-  return programs;
+  const installed = await installedPeer(`${name}-${version}`, async (folder) => {
+    await run('python3', ['-m', 'venv', folder]);
+    await run(join(folder, 'bin', 'python'), ['-m', 'pip', 'install', '-q', `${name}${extras}==${version}`]);
+  });
+  return join(installed, 'bin');
 };

@@ -2,6 +2,7 @@ import { chmod, mkdir, mkdtemp, readdir, rm, statfs } from 'node:fs/promises';
 import { freemem, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
+import { processExists } from '../../src/platform/cli/temp-dir.ts';
 import { findEmbeddedPostgres, startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { readMigrations } from '../../src/platform/postgres/migrations.ts';
 
@@ -61,16 +62,7 @@ const stopAndRemove = async (folder: string): Promise<void> => {
 const sweepKilledRuns = async (parent: string): Promise<void> => {
   for (const name of await readdir(parent)) {
     const pid = new RegExp(`^${prefix}(\\d+)-`).exec(name)?.[1];
-    if (pid === undefined || alive(Number(pid))) continue;
+    if (pid === undefined || processExists(Number(pid))) continue;
     await stopAndRemove(join(parent, name)).catch(() => {});
-  }
-};
-
-const alive = (pid: number): boolean => {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
   }
 };

@@ -1,11 +1,9 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { access, mkdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { installedPeer } from './peer-cache.ts';
 
 const run = promisify(execFile);
 
@@ -34,25 +32,17 @@ const opened = [
 
 /** A local Spark with Iceberg on the same JDBC catalog; its jars are fetched by Maven at the first use (Java 17). */
 export const openSpark = async (databaseUrl: string, warehouse: string): Promise<Spark> => {
-  const folder = join(tmpdir(), 'lastro-peers', 'spark-3.5.6-iceberg-1.9.2');
   const file = (name: string): string => fileURLToPath(new URL(`../peers/${name}`, import.meta.url));
-  const isThere = await access(join(folder, 'installed')).then(
-    () => true,
-    () => false,
-  );
-  if (!isThere) {
-    await mkdir(folder, { recursive: true });
-    const goal = [
+  const folder = await installedPeer('spark-3.5.6-iceberg-1.9.2', (into) =>
+    run('mvn', [
       '-q',
       '-B',
       '-f',
       file('spark-pom.xml'),
       'dependency:copy-dependencies',
-      `-DoutputDirectory=${folder}`,
-    ];
-    await run('mvn', goal);
-    await run('touch', [join(folder, 'installed')]);
-  }
+      `-DoutputDirectory=${into}`,
+    ]),
+  );
   const url = new URL(databaseUrl);
   const jdbc = `jdbc:postgresql://${url.host}${url.pathname}`;
   const [user, password] = [url.username, url.password].map(decodeURIComponent);

@@ -1,12 +1,13 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
-import { access, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { freePort } from './free-port.ts';
+import { installedPeer } from './peer-cache.ts';
 
 const run = promisify(execFile);
 
@@ -210,26 +211,21 @@ const releaseOf = async (java: string): Promise<number> => {
   }
 };
 
-const install = async (): Promise<string> => {
-  const folder = join(tmpdir(), 'lastro-peers', `trino-server-${version}`);
-  if (await there(folder)) return folder;
-  await mkdir(join(folder, '..'), { recursive: true });
-  const unpacked = await mkdtemp(join(tmpdir(), 'lastro-trino-unpack-'));
-  for (const { artifact, into } of parts) {
-    const archive = await fetchArtifact(artifact);
-    const target = join(unpacked, into);
-    await mkdir(target, { recursive: true });
-    if (archive.endsWith('.zip')) await run('unzip', ['-q', archive, '-d', target], { maxBuffer: 1e8 });
-    else await run('tar', ['xzf', archive, '-C', target, '--strip-components=1']);
-  }
-  const plugins = join(unpacked, 'plugin');
-  await rename(join(plugins, `trino-iceberg-${version}`), join(plugins, 'iceberg'));
-  await rename(join(unpacked, 'hdfs', 'hdfs'), join(plugins, 'iceberg', 'hdfs'));
-  for (const name of await readdir(plugins))
-    if (!usedPlugins.has(name)) await rm(join(plugins, name), { recursive: true });
-  await rename(unpacked, folder);
-  return folder;
-};
+const install = (): Promise<string> =>
+  installedPeer(`trino-server-${version}`, async (unpacked) => {
+    for (const { artifact, into } of parts) {
+      const archive = await fetchArtifact(artifact);
+      const target = join(unpacked, into);
+      await mkdir(target, { recursive: true });
+      if (archive.endsWith('.zip')) await run('unzip', ['-q', archive, '-d', target], { maxBuffer: 1e8 });
+      else await run('tar', ['xzf', archive, '-C', target, '--strip-components=1']);
+    }
+    const plugins = join(unpacked, 'plugin');
+    await rename(join(plugins, `trino-iceberg-${version}`), join(plugins, 'iceberg'));
+    await rename(join(unpacked, 'hdfs', 'hdfs'), join(plugins, 'iceberg', 'hdfs'));
+    for (const name of await readdir(plugins))
+      if (!usedPlugins.has(name)) await rm(join(plugins, name), { recursive: true });
+  });
 
 const fetchArtifact = async (artifact: string): Promise<string> => {
   await run('mvn', ['-q', '-B', 'dependency:get', `-Dartifact=io.trino:${artifact}`, '-Dtransitive=false'], {
@@ -238,12 +234,6 @@ const fetchArtifact = async (artifact: string): Promise<string> => {
   const [name = '', release = '', type = ''] = artifact.split(':');
   return join(homedir(), '.m2', 'repository', 'io', 'trino', name, release, `${name}-${release}.${type}`);
 };
-
-const there = (path: string): Promise<boolean> =>
-  access(path).then(
-    () => true,
-    () => false,
-  );
 
 const untilStarted = async (url: string, nodes: readonly ChildProcess[], home: string): Promise<void> => {
   for (let waited = 0; waited < 300; waited += 1) {
