@@ -249,7 +249,7 @@ const store = async (db: pg.Pool, count: number): Promise<void> => {
            SELECT ${names.map((name) => made[name]?.replaceAll('$copy', String(copy)) ?? name).join(', ')} FROM ${table}
            WHERE envelope_id IN (SELECT envelope_id FROM envelopes WHERE envelope_id NOT LIKE 'ord_01D%' AND decidido_em IS NOT NULL)
            -- A timeline is read in the order in which it was written.
-           ORDER BY ctid
+           ORDER BY ${'sequencia' in own ? 'sequencia' : 'envelope_id'}
            ON CONFLICT DO NOTHING`,
         );
       }

@@ -137,3 +137,21 @@ it('adds the signing state to a table of release 0.2, and follows it', async () 
   await deps.pool.query(`UPDATE envelopes SET desfecho_assinatura = 'retirada' WHERE envelope_id = $1`, [id]);
   expect(await state()).toEqual([{ state: 'retirada' }]);
 });
+
+it('exports the other orders when a decided order has no end in its timeline', async () => {
+  const [incomplete, complete] = [await place(noon(40), 'CRD09'), await place(noon(41))];
+  await decide(incomplete, noon(42), true);
+  await decide(complete, noon(43), true);
+  await deps.pool.query("DELETE FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'decided'", [
+    incomplete,
+  ]);
+  await run();
+  const exported = await fixture.rows(
+    'gold.envelopes',
+    {},
+    `SELECT count(*)::int AS orders FROM t WHERE envelope_id IN ('${incomplete}', '${complete}')`,
+  );
+  expect(exported).toEqual([{ orders: 2 }]);
+  const { rows } = await deps.pool.query("SELECT etapa FROM etapas_por_dia WHERE area_id = 'CRD09'");
+  expect(rows).toEqual([]);
+});

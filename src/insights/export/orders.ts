@@ -205,4 +205,4 @@ const endedStages = (orders: string, stages: string): string => `
   UNION ALL BY NAME
   SELECT ${dayOf('min(inicio)')} AS dia, any_value(area_id) AS area_id, 'total' AS etapa, '' AS parceiro, sum(duracao_ms) AS ms
   FROM ${stages} SEMI JOIN (SELECT envelope_id FROM ${orders} WHERE coro_completo IS NOT NULL) USING (envelope_id)
-  GROUP BY envelope_id`;
+  GROUP BY envelope_id HAVING count(duracao_ms) > 0`;
