@@ -111,6 +111,38 @@ export const openPlanner = (options: PlanOptions) => {
   };
 };
 
+/** Decodes its name and version only when they are read: most passes over a batch need neither. */
+class ListedFile implements PlannedFile {
+  readonly #listed: ListedFolder;
+  readonly #index: number;
+  readonly folder: string;
+  readonly size: number;
+  readonly kafka: KafkaPosition | undefined;
+  readonly knownHashes: readonly string[];
+
+  constructor(
+    listed: ListedFolder,
+    index: number,
+    kafka: KafkaPosition | undefined,
+    knownHashes: readonly string[],
+  ) {
+    this.#listed = listed;
+    this.#index = index;
+    this.folder = listed.path;
+    this.size = listed.sizes[index] as number;
+    this.kafka = kafka;
+    this.knownHashes = knownHashes;
+  }
+
+  get name(): string {
+    return textAt(this.#listed.names, this.#index);
+  }
+
+  get version(): string {
+    return versionAt(this.#listed, this.#index);
+  }
+}
+
 /**
  * The files that are to be taken: where each stands in the listing, and what its name says, as numbers in blocks of
  * their own. An object for each of hundreds of thousands would take ten times the memory.
@@ -183,18 +215,8 @@ const openKeptFiles = () => {
         kafkaPartition: split.kafkaPartition && topic !== undefined ? (partitionOf[index] as number) : null,
       };
     },
-    fileAt: (index: number): PlannedFile => {
-      const folder = folderAt(index);
-      const place = placeOf[index] as number;
-      return {
-        folder: folder.path,
-        name: textAt(folder.names, place),
-        size: folder.sizes[place] as number,
-        version: versionAt(folder, place),
-        kafka: kafkaAt(index),
-        knownHashes: knownHashes.get(index) ?? [],
-      };
-    },
+    fileAt: (index: number): PlannedFile =>
+      new ListedFile(folderAt(index), placeOf[index] as number, kafkaAt(index), knownHashes.get(index) ?? []),
     /** Every file's index: group by group, then by topic, partition, offset and name. */
     inOrder: ({ topic: byTopic, kafkaPartition: byPartition }: PlanOptions['split']): Uint32Array => {
       const compareTopics = (a: number, b: number): number =>

@@ -1,9 +1,13 @@
 import { readFileSync } from 'node:fs';
-import { parse } from 'yaml';
+import { createRequire } from 'node:module';
 import type { z } from 'zod';
 import { messageOf } from '../shared/errors.ts';
 import { ExpectedError } from './cli/errors.ts';
 import { decodeText } from './files/text-file.ts';
+
+/** Loads the parser on first use: most commands read no YAML, and its 72 modules add to their start-up time. */
+const parse = (text: string): unknown =>
+  (createRequire(import.meta.url)('yaml') as typeof import('yaml')).parse(text);
 
 /**
  * Reads and validates the YAML (or JSON) configuration that a setting names: a path, or the text itself if it starts with

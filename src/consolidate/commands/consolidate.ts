@@ -1,11 +1,9 @@
-import { parseTableName } from '../../lake/lake.ts';
 import type { CliContext } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import { openSource, s3Options } from '../listing/source.ts';
 import { openReaders } from '../reading/pool.ts';
-import { parsePartitionBy } from '../writing/tables.ts';
-import { inputOf, type RunOptions } from './options.ts';
+import type { RunOptions } from './options.ts';
 
 const limitsOf = ({ batchMb, maxMemoryMb, maxBatchSeconds }: RunOptions): Limits => ({
   ...defaultLimits,
@@ -20,31 +18,20 @@ export const consolidateCommand = async (
   place: string | undefined,
   options: RunOptions,
 ): Promise<void> => {
-  const { table, partition, waitMb, waitMinutes } = options;
+  const { table } = options;
   if (place === undefined || table === undefined) {
     throw new ExpectedError(
       'expected a directory or s3://bucket/prefix and --table namespace.name; see --help',
     );
   }
-  parseTableName(table);
-  const partitionBy = partition === undefined ? undefined : parsePartitionBy(partition);
   const { signal } = context;
   const limits = limitsOf(options);
   const source = await openSource(place, s3Options(context.config()));
-  // The threads start and list while DuckDB is loaded and the database and the lake are opened.
+  // The threads start and list while DuckDB and the lake are loaded, so this file imports neither.
   const readers = openReaders({ source, limits: limits.read, signal });
-  const request = {
-    source,
-    table,
-    input: inputOf(source.url, table, options),
-    signal,
-    partitionBy,
-    wait: waitMb === undefined ? undefined : { bytes: waitMb * 1e6, forMs: waitMinutes * 60_000 },
-    readers,
-  };
   try {
     const { planOrRun } = await import('./run.ts');
-    await planOrRun(context, options, limits, request);
+    await planOrRun(context, options, limits, { source, table, signal, readers });
   } finally {
     await readers.close();
   }

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseTableName } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type ConsolidateRequest, planOnly } from '../consolidate.ts';
@@ -9,7 +10,8 @@ import { openProgress, showBytes } from '../progress.ts';
 import type { Readers } from '../reading/pool.ts';
 import type { Summary } from '../runs.ts';
 import { consolidateUnattended } from '../unattended.ts';
-import type { RunOptions } from './options.ts';
+import { parsePartitionBy } from '../writing/tables.ts';
+import { inputOf, type RunOptions } from './options.ts';
 
 type StartedRequest = ConsolidateRequest & { readonly signal: AbortSignal; readonly readers: Readers };
 
@@ -18,12 +20,21 @@ export const planOrRun = (
   context: CliContext,
   options: RunOptions,
   limits: Limits,
-  request: StartedRequest,
-): Promise<void> =>
-  withDeps(context, options, async (deps) => {
+  started: Pick<StartedRequest, 'source' | 'table' | 'signal' | 'readers'>,
+): Promise<void> => {
+  const { partition, waitMb, waitMinutes } = options;
+  parseTableName(started.table);
+  const request = {
+    ...started,
+    input: inputOf(started.source.url, started.table, options),
+    partitionBy: partition === undefined ? undefined : parsePartitionBy(partition),
+    wait: waitMb === undefined ? undefined : { bytes: waitMb * 1e6, forMs: waitMinutes * 60_000 },
+  };
+  return withDeps(context, options, async (deps) => {
     if (options.dryRun) return showPlan(context, await planOnly({ ...deps, limits }, request), options);
     await runAgainAndAgain(context, { ...deps, limits }, request, options);
   });
+};
 
 /** One run, or with `--every` runs until the command is stopped. The first one uses `readers`. */
 const runAgainAndAgain = async (

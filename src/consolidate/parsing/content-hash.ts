@@ -6,6 +6,11 @@ export const hashBytes = 18;
 export const contentHash = (content: Uint8Array): Buffer =>
   digest('sha256', content, 'buffer').subarray(0, hashBytes);
 
-/** The text of one of many hashes that lie in a row, which take a third of the memory of their texts. */
-export const hashText = (hashes: Uint8Array, index: number): string =>
-  Buffer.from(hashes.buffer, hashes.byteOffset + index * hashBytes, hashBytes).toString('base64url');
+/** Base64 has no padding here, because `hashBytes` is a multiple of three. */
+const hashCharacters = (hashBytes / 3) * 4;
+
+/** Encodes hashes that lie in a row all at once, and returns the function that gives the text of one. */
+export const hashTexts = (hashes: Uint8Array): ((index: number) => string) => {
+  const text = Buffer.from(hashes.buffer, hashes.byteOffset, hashes.byteLength).toString('base64url');
+  return (index) => text.slice(index * hashCharacters, (index + 1) * hashCharacters);
+};

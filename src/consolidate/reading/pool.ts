@@ -221,13 +221,14 @@ const toChunk = (
     ...(withVersions ? { versions: new Array<string>(to - from) } : {}),
   };
   for (let index = 0; index < to - from; index++) {
-    const { folder, name, size, version, knownHashes } = files.at(from + index);
+    const file = files.at(from + index);
+    const { folder, name, size, knownHashes } = file;
     const place = folders.get(folder) ?? folders.size;
     folders.set(folder, place);
     chunk.folder[index] = place;
     chunk.names[index] = name;
     chunk.sizes[index] = size;
-    if (chunk.versions) chunk.versions[index] = version;
+    if (chunk.versions) chunk.versions[index] = file.version;
     if (knownHashes.length > 0) chunk.known.set(index, knownHashes);
   }
   return { ...chunk, folders: [...folders.keys()] };

@@ -2,7 +2,7 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { chunkByWeight } from '../chunk.ts';
 import type { ListedFolder } from '../listing/listing.ts';
 import { textAt } from '../listing/packed-strings.ts';
-import { hashText } from '../parsing/content-hash.ts';
+import { hashTexts } from '../parsing/content-hash.ts';
 import { type Batch, enumerate, type IngestedObject, type IngestedObjects } from '../plan.ts';
 import type { BatchReading } from '../reading/pool.ts';
 import { fileStates } from '../reading/protocol.ts';
@@ -90,6 +90,7 @@ export const storeIngested = async (
     if (indexes) indexes.push(index);
     else indexesOf.set(folder, [index]);
   }
+  const hashText = hashTexts(hashes);
   const store = (folders: readonly [string, number[]][]) =>
     tx.query(
       `INSERT INTO consolidate_objects (table_name, folder, run_id, batch, names, versions, hashes)
@@ -103,7 +104,7 @@ export const storeIngested = async (
         folders.map(([path]) => folderUrl(source, path)),
         folders.map(([, indexes]) => indexes.map((index) => files.at(index).name).join('/')),
         folders.map(([, indexes]) => indexes.map((index) => files.at(index).version).join('\n')),
-        folders.map(([, indexes]) => indexes.map((index) => hashText(hashes, index)).join(',')),
+        folders.map(([, indexes]) => indexes.map(hashText).join(',')),
       ],
     );
   for (const portion of chunkByWeight([...indexesOf], ([, indexes]) => indexes.length, namesAtOnce)) {

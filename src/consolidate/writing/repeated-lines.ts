@@ -29,8 +29,9 @@ const place = (row: string): string => `${row}.source || '/' || ${row}.object_ke
 /** Objects of a batch that were taken before, with other content: a file that grew, or was read half written. */
 export const rewrittenKeys = ({ files }: Batch, { states }: Pick<BatchReading, 'states'>): string[] => {
   const keys: string[] = [];
-  for (const [index, { folder, name, knownHashes }] of enumerate(files))
-    if (knownHashes.length > 0 && states[index] === fileStates.taken) keys.push(`${folder}${name}`);
+  for (const [index, file] of enumerate(files))
+    if (file.knownHashes.length > 0 && states[index] === fileStates.taken)
+      keys.push(`${file.folder}${file.name}`);
   return keys;
 };
 

@@ -1,5 +1,5 @@
 import { crc32, inflateRawSync, zstdDecompressSync } from 'node:zlib';
-import { snappyUncompress } from 'hyparquet';
+import { snappyUncompress } from 'hyparquet/src/snappy.js';
 import {
   AvroError,
   avroReader,

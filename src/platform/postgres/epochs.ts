@@ -1,5 +1,4 @@
 import pg from 'pg';
-import { recordAudit } from '../security/audit.ts';
 import { type Db, transaction } from './pool.ts';
 
 type State = { epoca: number; servidor: string | null; newest: string; next: string };
@@ -42,6 +41,8 @@ export const ensureEpoch = async (
       [epoch, server],
     );
     await tx.query('SELECT aplicar_epoca()');
+    // Loaded only here: every command calls this function, and the audit trail brings the signing library with it.
+    const { recordAudit } = await import('../security/audit.ts');
     await recordAudit(tx, {
       at: rows[0]?.inicio ?? new Date(),
       by: restored?.by ?? 'lastro',
