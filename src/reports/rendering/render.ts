@@ -225,12 +225,10 @@ const writeHashed = async (
   path: string,
   write: () => Promise<number>,
 ): Promise<Hashed & { rows: number }> => {
-  let isWritten = false;
+  const written = new AbortController();
   const [rows, hashed] = await Promise.allSettled([
-    write().finally(() => {
-      isWritten = true;
-    }),
-    hashGrowing(path, () => isWritten),
+    write().finally(() => written.abort()),
+    hashGrowing(path, written.signal),
   ]);
   if (rows.status === 'rejected') throw rows.reason;
   if (hashed.status === 'rejected') throw hashed.reason;
@@ -238,7 +236,7 @@ const writeHashed = async (
 };
 
 /** Not synced to the disk: nobody reads this file after a crash. Only what the store has can be downloaded. */
-const hashGrowing = async (path: string, isWritten: () => boolean): Promise<Hashed> => {
+const hashGrowing = async (path: string, written: AbortSignal): Promise<Hashed> => {
   const hash = createHash('sha256');
   // One buffer for the whole file: a stream takes new memory for each piece, and twice the time.
   const buffer = Buffer.allocUnsafe(1024 * 1024);
@@ -247,14 +245,14 @@ const hashGrowing = async (path: string, isWritten: () => boolean): Promise<Hash
   try {
     for (;;) {
       // Asked before reading: what is there after that is all there is.
-      const isLast = isWritten();
+      const isLast = written.aborted;
       handle ??= await openExisting(path);
       const { bytesRead } = (await handle?.read(buffer, 0, buffer.length, bytes)) ?? { bytesRead: 0 };
       hash.update(buffer.subarray(0, bytesRead));
       bytes += bytesRead;
       if (bytesRead > 0) continue;
       if (isLast) return { bytes, sha256: hash.digest('hex') };
-      await sleep(10);
+      await sleep(10, undefined, { signal: written }).catch(() => {});
     }
   } finally {
     await handle?.close();
