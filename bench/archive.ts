@@ -72,7 +72,7 @@ const told = (what: string, orders: number, { seconds, own, postgres, memory }: 
   const micros = (cpu: number): string => `${((cpu * 1e6) / orders).toFixed(0)} µs`;
   console.log(
     `${what}: ${orders} orders in ${seconds.toFixed(1)} s = ${(orders / seconds).toFixed(0)} orders/s
-  CPU an order: ${micros(own)} here, ${micros(postgres)} in PostgreSQL; most memory by quarters of the run: ${most.join(', ')} MB`,
+  CPU per order: ${micros(own)} here, ${micros(postgres)} in PostgreSQL; peak memory in each quarter of the run: ${most.join(', ')} MB`,
   );
 };
 

@@ -114,9 +114,7 @@ const compare = async (): Promise<void> => {
 };
 
 const linear = async (): Promise<void> => {
-  console.log(
-    '\nlinear in the number of files (what each further file costs, so that the start of the process is left out)',
-  );
+  console.log('\nlinear in the number of files (cost of each additional file, without process start-up)');
   let before: { size: number; seconds: number } | undefined;
   for (const size of values.sizes.split(',').map(Number)) {
     const place = smallFiles(dataFolder, size);
@@ -137,7 +135,7 @@ const fromS3 = async (): Promise<void> => {
   const s3Files = Number(values['s3-files']);
   const place = smallFiles(dataFolder, s3Files);
   console.log(
-    `\nS3: ${s3Files} objects from a stand-in on node:http, 10 ms an answer, on the same cores; median of ${runs}`,
+    `\nS3: ${s3Files} objects from a stand-in on node:http, 10 ms per response, on the same cores; median of ${runs}`,
   );
   const standIn = spawn(process.execPath, [join(import.meta.dirname, 'consolidate-s3.ts'), place, '10']);
   const [port] = (await once(standIn.stdout, 'data')) as [Buffer];
@@ -161,7 +159,7 @@ const fromS3 = async (): Promise<void> => {
   const whole = await beside('  lastro consolidate, whole', () => lastro('s3://bucket', s3Env));
   const each = ((whole.cpuSeconds / s3Files) * 1e6).toFixed(0);
   console.log(
-    `  ${(whole.seconds / floor.seconds).toFixed(2)} x the floor's time, ${(whole.cpuSeconds / floor.cpuSeconds).toFixed(2)} x its CPU; ${each} µs of CPU an object`,
+    `  ${(whole.seconds / floor.seconds).toFixed(2)} x the floor's time, ${(whole.cpuSeconds / floor.cpuSeconds).toFixed(2)} x its CPU; ${each} µs of CPU per object`,
   );
   standIn.kill();
   const few = 2_000;

@@ -21,7 +21,7 @@ const rows = Number(values.rows);
 
 const pgloader = spawnSync('pgloader', ['--version'], { encoding: 'utf8' }).stdout;
 if (!pgloader) {
-  console.log('\nBeside pgloader: left out, it is not installed');
+  console.log('\nComparison with pgloader skipped: it is not installed');
   process.exit();
 }
 

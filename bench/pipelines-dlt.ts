@@ -50,7 +50,7 @@ type Deps = {
 export const besideDlt = async (deps: Deps): Promise<void> => {
   const { base, postgresPid, freshDatabase, scratch, rows, runs } = deps;
   const programs = await pythonPrograms('dlt', version, '[duckdb,parquet]').catch((error: unknown) => {
-    console.log(`dlt was left out: it needs Python 3 with venv, and its package index. ${String(error)}`);
+    console.log(`dlt was skipped: it needs Python 3 with venv, and its package index. ${String(error)}`);
   });
   if (programs === undefined) return;
 

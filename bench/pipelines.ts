@@ -82,7 +82,7 @@ const layers = async (): Promise<void> => {
     bronzes.push(await measure('bronze', url, folder));
   }
   const [floor, bronze] = [best(floors), best(bronzes)];
-  console.log(`${((floor['bytes'] ?? 0) / 1e6).toFixed(0)} MB of answers`);
+  console.log(`${((floor['bytes'] ?? 0) / 1e6).toFixed(0)} MB of responses`);
   console.log(shown('floor', floor));
   console.log(
     `${shown('bronze', bronze)}, ${((bronze['seconds'] ?? 0) / (floor['seconds'] ?? 1)).toFixed(2)} times the floor (CPU ${(bronze.cpuSeconds / floor.cpuSeconds).toFixed(2)})`,
@@ -95,7 +95,7 @@ const layers = async (): Promise<void> => {
   );
   const idle = await measure('idle', await freshDatabase(), join(scratch, 'idle'));
   console.log(
-    `50 tables: nothing due ${idle['nothingDue']?.toFixed(2)} s, everything asked again with nothing new ${idle['nothingNew']?.toFixed(2)} s`,
+    `50 tables: nothing due ${idle['nothingDue']?.toFixed(2)} s, all fetched again with no changes ${idle['nothingNew']?.toFixed(2)} s`,
   );
 };
 

@@ -8,8 +8,8 @@ const parts = ['orders', 'reports', 'companies', 'migration', 'models'] as const
 type Options = { only?: (typeof parts)[number][]; days: number; json?: boolean };
 
 const help = `
-Needs a running "lastro up". Parts that are already there are skipped. The data stays in LASTRO_HOME, so use a
-home that holds nothing real.
+Needs a running "lastro up". Parts that already have demo data are skipped. The data is stored in LASTRO_HOME,
+so do not use a home with real data.
 
 Examples:
   $ npx lastro sandbox demo
