@@ -59,11 +59,23 @@ export const refuseConnection = (error: Error & { code?: string }, socket: Socke
   socket.destroy(error);
 };
 
-/** What a client is told of an error. Only a `Problem` speaks for itself; the rest says nothing of our insides. */
+/** Fastify's own message is not passed on, because it may quote the request. */
+const isRefusedByFastify = (error: unknown): boolean =>
+  codeOf(error).startsWith('FST_') &&
+  error instanceof Error &&
+  'statusCode' in error &&
+  error.statusCode === 400;
+
+/** The response for an error. Only a `Problem` is passed on as it is, so that no other error reveals internals. */
 export const problemOf = (error: unknown): Problem => {
   if (error instanceof Problem) return error;
   const known = byFastifyCode[codeOf(error)];
   if (known) return known;
+  if (isRefusedByFastify(error))
+    return new Problem(
+      'malformed-request',
+      'The request lacks a header or body that its method requires, or one of them is invalid.',
+    );
   if (isDatabaseUnavailable(error))
     return new Problem('unavailable', 'The database is unavailable or read-only. Try again.', {
       headers: { 'retry-after': '5' },

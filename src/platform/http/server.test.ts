@@ -82,6 +82,18 @@ describe('the HTTP server', () => {
       headers: { authorization: 'Bearer me orders:write', 'content-type': 'application/json', ...headers },
     });
 
+  it.each([{}, { 'content-type': 'application/json' }])(
+    'refuses a QUERY request without a body as a client error, with headers %j',
+    async (headers) => {
+      const { status } = await call('/v1/things', {
+        method: 'QUERY',
+        headers: { authorization: 'Bearer me orders:write', ...headers },
+      });
+      expect([400, 404]).toContain(status);
+      expect(lines.join()).not.toContain('request failed');
+    },
+  );
+
   it('does not start with a route that declares no access', async () => {
     const other = await open();
     expect(() => other.get('/v1/forgotten', async () => 'open')).toThrow(
