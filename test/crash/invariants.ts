@@ -63,12 +63,18 @@ export const expectFinalizedOnce = async (
     const { verdict, motivo_falha: failureReason } = row;
     expect({ verdict, failureReason }, row.envelope_id).toEqual(expected.get(row.envelope_id));
   }
-  const keys = sandbox.notifications().map(({ idempotencyKey }) => idempotencyKey);
-  expect(new Set(keys).size, 'notifications sent').toBe(keys.length);
-  const { rows: due } = await db.query<{ n: number }>(
-    `SELECT (SELECT count(DISTINCT (p.envelope_id, p.pessoa_id)) FROM participantes p JOIN envelopes e USING (envelope_id)
-       WHERE e.status_envelope = 'concluido' AND p.signatario AND (p.email IS NOT NULL OR p.telefone IS NOT NULL))::int
-       + (SELECT count(*) FROM envelopes WHERE status_envelope = 'falha')::int AS n`,
-  );
-  expect(keys.length, 'people and areas notified').toBe(due[0]?.n);
+  const sentKeys = (): string[] => sandbox.notifications().map(({ idempotencyKey }) => idempotencyKey);
+  const countDue = async (): Promise<number> => {
+    const { rows: due } = await db.query<{ n: number }>(
+      `SELECT (SELECT count(DISTINCT (p.envelope_id, p.pessoa_id)) FROM participantes p JOIN envelopes e USING (envelope_id)
+         WHERE e.status_envelope = 'concluido' AND p.signatario AND (p.email IS NOT NULL OR p.telefone IS NOT NULL))::int
+         + (SELECT count(*) FROM envelopes WHERE status_envelope = 'falha')::int AS n`,
+    );
+    return due[0]?.n ?? Number.NaN;
+  };
+  // Contact details can arrive after `untilFinalized` has returned, and only then is that signer's notification due.
+  await expect
+    .poll(async () => (await countDue()) - sentKeys().length, { message: 'notifications due minus sent' })
+    .toBe(0);
+  expect(new Set(sentKeys()).size, 'notifications sent').toBe(sentKeys().length);
 };

@@ -242,12 +242,16 @@ const untilStarted = async (url: string, nodes: readonly ChildProcess[], home: s
       throw new Error(
         `Trino ended while starting: ${(await readFile(join(home, `node-${ended}.log`), 'utf8')).slice(-2_000)}`,
       );
-    const active = await ask(url, "SELECT node_id FROM system.runtime.nodes WHERE state = 'active'");
-    if (active?.length === nodes.length && (await answersQueries(url))) return;
+    if ((await hasNodes(url, nodes.length)) && (await answersQueries(url))) return;
     await sleep(1_000);
   }
   throw new Error('Trino did not start within five minutes');
 };
+
+/** A single node is not asked, because access rules may deny the `system` catalog. */
+const hasNodes = async (url: string, count: number): Promise<boolean> =>
+  count === 1 ||
+  (await ask(url, "SELECT node_id FROM system.runtime.nodes WHERE state = 'active'"))?.length === count;
 
 /**
  * A server that has just started does not know itself as a worker yet, and plans what needs none: it counts as started
