@@ -74,7 +74,7 @@ const addAlerts =
         response: { 200: alertPageSchema },
         operationId: 'listAlerts',
         problems: ['invalid-cursor'],
-        summary: 'Lists alerts with their notifications, newest first',
+        summary: 'List alerts with their notifications, newest first',
       }),
       async (request) => {
         const { cursor, ...filter } = request.query;
@@ -88,7 +88,7 @@ const addAlerts =
         params: alertParams,
         response: { 200: alertSchema },
         operationId: 'getAlert',
-        summary: 'An alert with its notifications',
+        summary: 'Get an alert with its notifications',
       }),
       async (request) =>
         viewOne(deps, await findAlert(deps, callerOf(request).areas, request.params.alertId)),
@@ -101,7 +101,7 @@ const addAlerts =
           200: z.object({ taken: z.number() }).meta({ title: 'AlertsTaken', examples: [{ taken: 1 }] }),
         },
         operationId: 'takeAlertmanager',
-        summary: 'Receives alerts from an Alertmanager webhook',
+        summary: 'Receive alerts from an Alertmanager webhook',
       }),
       async (request) => ingestAlertmanager(deps, request.body),
     );
@@ -111,7 +111,7 @@ const addAlerts =
       operation('ops:write', {
         ...taking,
         operationId: 'acknowledgeAlert',
-        summary: 'Acknowledges an alert, which stops repeat notifications',
+        summary: 'Acknowledge an alert, which stops repeat notifications',
       }),
       async (request) =>
         viewOne(deps, await acknowledgeAlert(deps, callerOf(request), request.params.alertId)),
@@ -121,7 +121,7 @@ const addAlerts =
       operation('ops:write', {
         ...taking,
         operationId: 'releaseAlert',
-        summary: 'Removes the acknowledgement made by the caller',
+        summary: 'Remove your own acknowledgement',
       }),
       async (request) =>
         viewOne(deps, await acknowledgeAlert(deps, callerOf(request), request.params.alertId, false)),
@@ -136,7 +136,7 @@ const addSilences =
       operation('ops:read', {
         response: { 200: silenceListSchema },
         operationId: 'listSilences',
-        summary: 'Lists active silences with their reasons',
+        summary: 'List active silences with their reasons',
       }),
       async () => ({ items: (await silencesAt(deps.db, deps.clock())).map(silenceView) }),
     );
@@ -146,7 +146,7 @@ const addSilences =
         body: newSilenceSchema,
         response: { 201: silenceSchema },
         operationId: 'createSilence',
-        summary: 'Silences matching alerts for a period',
+        summary: 'Silence matching alerts for a period',
       }),
       async (request, reply) =>
         reply.code(201).send(silenceView(await silenceAlerts(deps, callerOf(request).by, request.body))),
@@ -157,7 +157,7 @@ const addSilences =
         params: z.object({ silenceId: id }),
         response: { 200: silenceSchema },
         operationId: 'endSilence',
-        summary: 'Ends a silence now',
+        summary: 'End a silence now',
       }),
       async (request) =>
         silenceView(await unsilenceAlerts(deps, callerOf(request).by, request.params.silenceId)),
@@ -172,7 +172,7 @@ const addOperations =
       operation('ops:read', {
         response: { 200: operationsSchema },
         operationId: 'getOperations',
-        summary: 'Operational status: alerts, partners, queues and ingestion by source',
+        summary: 'Get the operational status: alerts, partners, queues and ingestion by source',
       }),
       async (request) => readOperations(deps, callerOf(request).areas),
     );
@@ -186,7 +186,7 @@ const addOperations =
             .meta({ title: 'Redrive', examples: [{ queue: 'delivery', moved: 3 }] }),
         },
         operationId: 'redriveQueue',
-        summary: 'Requeues the dead jobs of a queue',
+        summary: 'Requeue the dead jobs of a queue',
       }),
       async (request) => redriveQueue(deps, callerOf(request).by, request.params.queue),
     );
@@ -197,7 +197,7 @@ const addOperations =
         response: { 200: actionSchema },
         operationId: 'undoAlertAction',
         problems: ['conflict'],
-        summary: 'Undoes an automatic action, such as blocking an address',
+        summary: 'Undo an automatic action, such as blocking an address',
       }),
       async (request) => actionView(await undoAction(deps, callerOf(request).by, request.params.actionId)),
     );

@@ -984,6 +984,7 @@ export type CheckedOrders = {
         | 'abandoned'
         | 'cancelada'
         | null;
+      presentation: OrderPresentation;
       waiting: { reason: 'waiting_partner' | 'needs_review'; partner: string | null } | null;
       combinations: number | null;
       requester:
@@ -2145,6 +2146,8 @@ export type CreditModel = {
 
 export type CreditModelVersions = {
   items: {
+    model: string;
+    areaId: string;
     number: number;
     versionId: string;
     trainedAt: string;

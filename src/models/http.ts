@@ -55,7 +55,7 @@ export const modelRoutes =
       '/v1/models',
       operation('models:read', {
         operationId: 'listModels',
-        summary: 'Credit models',
+        summary: 'List credit models',
         response: { 200: modelListSchema },
       }),
       (request) => modelList(db, principalOf(request)),
@@ -66,7 +66,7 @@ export const modelRoutes =
         params: modelParams,
         operationId: 'getModel',
         response: { 200: modelSchema },
-        summary: 'A model with its champion and monitoring figures',
+        summary: 'Get a model with its champion and monitoring figures',
       }),
       (request) => modelView(db, principalOf(request), request.params.model),
     );
@@ -76,7 +76,7 @@ export const modelRoutes =
         params: modelParams,
         operationId: 'listModelVersions',
         response: { 200: versionsSchema },
-        summary: 'Its versions, newest first',
+        summary: 'List the versions of a model, newest first',
       }),
       (request) => versionsView(db, principalOf(request), request.params.model),
     );
@@ -96,7 +96,7 @@ const addReport = (app: Parameters<Routes>[0], { db, clock }: DecisionDeps): voi
       response: {
         200: { description: 'One self-contained page.', content: { 'text/html': { schema: z.string() } } },
       },
-      summary: "A version's validation report",
+      summary: "Get a version's validation report",
     }),
     async (request, reply) => {
       const version = await visibleVersion(
@@ -162,7 +162,7 @@ const addCutOff = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
         .strictObject({ cutOff: z.int().min(0).max(2_000), reason: words })
         .meta({ title: 'CutOffChange', examples: [{ cutOff: 570, reason: 'Comitê de 16/12' }] }),
       problems: ['conflict'],
-      summary: 'Changes the cut-off without retraining',
+      summary: 'Change the cut-off without retraining',
       description: twoPeople,
     }),
     async (request) => {
@@ -187,7 +187,7 @@ const addRoles = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
         .strictObject({ version: z.int(), reason: words, despiteObjections: z.boolean().default(false) })
         .meta({ title: 'Promotion', examples: [{ version: 8, reason: 'Comitê de 16/12' }] }),
       problems: ['conflict'],
-      summary: 'Makes a version the champion',
+      summary: 'Promote a version to champion',
       description: twoPeople,
     }),
     async (request) => {
@@ -215,7 +215,7 @@ const addRoles = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
         })
         .meta({ title: 'Rollback', examples: [{ reason: 'Erro no cadastro', champion: 8 }] }),
       problems: ['conflict'],
-      summary: 'Makes the previous champion active again',
+      summary: 'Make the previous champion active again',
       description:
         'With `champion` it is safe to repeat: nothing changes if that version is no longer the champion. Without it, each call goes one version further back.',
     }),
@@ -244,7 +244,7 @@ const addDecisions = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
       response: { 201: decisionSchema },
       operationId: 'decideCredit',
       creates: true,
-      summary: 'Decides an application for credit',
+      summary: 'Decide a credit application',
       description:
         'The evidence is stored before the response. With `Idempotency-Key`, the same body within 24 hours returns the first response.',
     }),
@@ -269,7 +269,7 @@ const addDecisions = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
       operationId: 'listCreditDecisions',
       response: { 200: decisionPageSchema },
       querystring: z.strictObject({ applicationId: storableText(100).optional(), ...page }),
-      summary: 'Decisions of a model, newest first',
+      summary: 'List the decisions of a model, newest first',
     }),
     (request) =>
       listDecisions(deps.db, principalOf(request), { ...request.query, model: request.params.model }),
@@ -280,7 +280,7 @@ const addDecisions = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
       params: decisionParams,
       operationId: 'getCreditDecision',
       response: { 200: decisionSchema },
-      summary: 'A decision with its reason codes',
+      summary: 'Get a decision with its reason codes',
     }),
     (request) => findDecision(deps.db, principalOf(request), request.params.decisionId),
   );
@@ -293,7 +293,7 @@ const addReviews = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
       operationId: 'listDecisionReviews',
       response: { 200: decisionPageSchema },
       querystring: z.strictObject(page),
-      summary: 'Decisions that await human review',
+      summary: 'List decisions that await human review',
     }),
     (request) => listDecisions(deps.db, principalOf(request), { ...request.query, awaitsReview: true }),
   );
@@ -306,7 +306,7 @@ const addReviews = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
       body: z
         .strictObject({ request: words })
         .meta({ title: 'ReviewRequest', examples: [{ request: 'Os atrasos foram contestados.' }] }),
-      summary: 'Requests a human review, due within ten days',
+      summary: 'Request a human review, due within ten days',
     }),
     (request) => requestReview(deps, callerOf(request), request.params.decisionId, request.body),
   );
@@ -321,7 +321,7 @@ const addReviews = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
         examples: [{ outcome: 'changed', answer: 'Atrasos baixados pelo bureau.' }],
       }),
       problems: ['conflict'],
-      summary: 'Answers a review, as a person',
+      summary: 'Submit the outcome of a human review',
     }),
     (request) => answerReview(deps, callerOf(request), request.params.decisionId, request.body),
   );

@@ -137,6 +137,8 @@ export const versionsSchema = z
   .object({
     items: z.array(
       z.object({
+        model: z.string(),
+        areaId: z.string(),
         number: z.int(),
         versionId: z.string().describe('SHA-256 of its text.'),
         trainedAt: instant,
@@ -144,15 +146,17 @@ export const versionsSchema = z
         asOf: z.string(),
         role: role.nullable(),
         objections: z.array(z.string()).describe('The gate’s objections to promoting it.'),
-        evaluation: z.object({
-          people: z.int(),
-          bad: z.int(),
-          unripe: z.int(),
-          auc: z.number().nullable(),
-          aucError: z.number().nullable(),
-          ks: z.number().nullable(),
-          cutOffs: z.array(z.object({ score: z.int(), approvalRate: rate, defaultRate: rate })),
-        }),
+        evaluation: z
+          .looseObject({
+            people: z.int(),
+            bad: z.int(),
+            unripe: z.int(),
+            auc: z.number().nullable(),
+            aucError: z.number().nullable(),
+            ks: z.number().nullable(),
+            cutOffs: z.array(z.object({ score: z.int(), approvalRate: rate, defaultRate: rate })),
+          })
+          .describe('May have more fields, which depend on the training algorithm.'),
       }),
     ),
   })
@@ -162,6 +166,8 @@ export const versionsSchema = z
       {
         items: [
           {
+            model: 'giro_pj',
+            areaId: 'CRD01',
             number: 7,
             versionId: '0123456789abcdef'.repeat(4),
             role: 'champion' as const,

@@ -14,6 +14,7 @@ import type { OrderView } from '../../src/orders/view/view.ts';
 import type { PartnersDeps } from '../../src/partners/partners.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import type { ReportMaker } from '../../src/reports/reports.ts';
+import { assertDocumented } from './documented-response.ts';
 import { type TestDatabase, testDatabase } from './postgres.ts';
 
 export type ApiResponse<Body> = { status: number; headers: Headers; text: string; body: Body };
@@ -153,12 +154,9 @@ const clientOf = (url: string, token: Desk['token']): Client => {
     });
     const text = await response.text();
     const isJson = /json/.test(response.headers.get('content-type') ?? '');
-    return {
-      status: response.status,
-      headers: response.headers,
-      text,
-      body: (isJson && text !== '' ? JSON.parse(text) : undefined) as Body,
-    };
+    const parsed: unknown = isJson && text !== '' ? JSON.parse(text) : undefined;
+    if (parsed !== undefined) assertDocumented(method, path, response.status, parsed);
+    return { status: response.status, headers: response.headers, text, body: parsed as Body };
   };
   const order: Desk['order'] = async (orderKey, { as } = {}) => {
     const answer = await call('GET', `/v1/orders/${orderKey}`, { ...(as === undefined ? {} : { as }) });

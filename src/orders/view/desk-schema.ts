@@ -109,7 +109,7 @@ export const checkedOrdersSchema = z
             .nullable()
             .describe('Why a valid row could not be simulated, such as an unavailable partner.'),
           simulation: simulationSchema
-            .pick({ verdict: true, failureReason: true, waiting: true })
+            .pick({ verdict: true, failureReason: true, presentation: true, waiting: true })
             .extend({
               combinations: orderSummarySchema.shape.combinations,
               requester: orderSummarySchema.shape.requester,

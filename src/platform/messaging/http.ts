@@ -124,7 +124,7 @@ export const deliveryRoutes =
         response: { 200: deliveriesSchema },
         problems: ['invalid-cursor'],
         operationId: 'listDeliveries',
-        summary: 'Deliveries of messages, newest first',
+        summary: 'List message deliveries, newest first',
       }),
       async (request) => {
         const { cursor, ...filter } = request.query;
