@@ -116,7 +116,17 @@ const decisions = async (): Promise<void> => {
     );
     const body = JSON.stringify({
       applicationId: 'p-1',
-      variables: Object.fromEntries(Object.keys(model.variables).map((name) => [name, null])),
+      // Complete, because an application with missing values is referred to a person instead of being decided.
+      variables: {
+        pontuacao_bureau: 640,
+        atrasos_12m: 1,
+        consultas_3m: 2,
+        uso_limite: 0.4,
+        dias_de_caixa: 20,
+        meses_atividade: 48,
+        valor_por_faturamento: 0.2,
+        setor: 'comercio',
+      },
     });
     const headers = {
       authorization: `Bearer ${await desk.token('CRD01', 'models:decide')}`,
