@@ -96,9 +96,10 @@ describe('exportOrders', () => {
   });
 
   it('killed anywhere and run again leaves the lake the same, with few files however many commits there are', async () => {
-    for (const point of ['staged', 'written', 'committing', 'committed']) {
-      const id = await place(noon(10));
-      await decide(id, noon(11), true);
+    for (const [index, point] of ['staged', 'written', 'committing', 'committed'].entries()) {
+      // Keys of the same millisecond sort at random, and so would the number of files.
+      const id = await place(noon(10 + index));
+      await decide(id, noon(15), true);
       const dying = run({
         reached: (at) => {
           if (at === point) throw new Error('killed');
