@@ -2044,6 +2044,7 @@ export type CreditModel = {
     requestedAt: string;
     reason: string;
   }[];
+  asOf?: string;
   live?: {
     volume: {
       lastDecisionAt: string;
@@ -2067,6 +2068,7 @@ export type CreditModel = {
         psiLimit: number;
         missing: number;
         missingBefore: number;
+        missingPsi: number;
         unknown: number;
       }[];
     } | null;
@@ -2110,6 +2112,7 @@ export type CreditModel = {
     psiLimit: number;
     missing: number;
     missingBefore: number;
+    missingPsi: number;
     unknown: number;
   }[];
   groups: {

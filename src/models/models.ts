@@ -63,6 +63,7 @@ const modelExample = {
       psiLimit: 0.1,
       missing: 0.25,
       missingBefore: 0.24,
+      missingPsi: 0.001,
       unknown: 0,
     },
   ],

@@ -59,6 +59,7 @@ const drift = z.object({
   psiLimit: z.number(),
   missing: rate,
   missingBefore: rate,
+  missingPsi: z.number().describe('The PSI between `missingBefore` and `missing`.'),
   unknown: rate,
 });
 
@@ -102,6 +103,7 @@ const live = z.object({
 });
 
 export const reportSchema = {
+  asOf: z.string().optional().describe('The day that was measured; absent before the first measurement.'),
   live: live.nullable().optional().describe('Decisions made over HTTP; null if there were none.'),
   alerts: z.array(alert),
   figures: z.array(z.object({ month: z.string(), ...figures.shape })),
@@ -118,17 +120,7 @@ export type ModelAlert = z.output<typeof alert>;
 export type Figures = z.output<typeof figures>;
 export type MonthFigures = Report['figures'][number];
 export type Side = z.output<typeof side>;
-/** How a variable's values moved in the newest three months. `missingPsi`: how far the shares without a value are apart. */
-export type Drift = z.output<typeof drift> & { missingPsi: number };
-
-type LiveFields = z.output<typeof live>;
-export type Live = Omit<LiveFields, 'recent'> & {
-  recent: (Omit<NonNullable<LiveFields['recent']>, 'drift'> & { drift: Drift[] }) | null;
-};
-
-type ReportFields = { [Part in keyof typeof reportSchema]: z.output<(typeof reportSchema)[Part]> };
-export type Report = Omit<ReportFields, 'drift' | 'live'> & {
-  asOf: string;
-  drift: Drift[];
-  live?: Live | null;
-};
+/** How a variable's values moved in the newest three months. */
+export type Drift = z.output<typeof drift>;
+export type Live = z.output<typeof live>;
+export type Report = z.output<z.ZodObject<typeof reportSchema>> & { asOf: string };
