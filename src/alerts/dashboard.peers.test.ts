@@ -8,7 +8,10 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { type Desk, eventually, openDesk, orderOf } from '../../test/services/desk.ts';
+import { notificationQueue } from '../orders/assembly/notification.ts';
+import { deadLetterOf } from '../platform/jobs/queue.ts';
 import { runOrigin, runUnderLease } from '../platform/jobs/runs.ts';
+import { transaction } from '../platform/postgres/pool.ts';
 
 // A real Prometheus (Debian's package prometheus; PROMETHEUS names another place) reads a desk as the collector is told to, its rules,
 // and what the dashboard asks.
@@ -79,6 +82,11 @@ it.skipIf(!there)(
     const { db: pool, clock } = desk.parts;
     const run = { kind: 'test', subject: 'test', source: 'test', origin: runOrigin({}) };
     await runUnderLease({ pool, clock }, run, async () => {});
+    // Queue depths are sampled once a minute, so only a job that nobody takes is sure to be counted as waiting.
+    const deadLetters = { ...notificationQueue, name: deadLetterOf(notificationQueue.name) };
+    await transaction(pool, (tx) =>
+      desk.parts.jobs.enqueue(tx, deadLetters, { orderKey: 'none', requestId: 'none' }),
+    );
     const silent = new Set(panels.map(({ title }) => title));
     await eventually(
       'something for each panel',
@@ -98,10 +106,13 @@ it.skipIf(!there)(
       query: 'lastro_running',
     });
     expect(result.map(({ metric }) => metric.instance)).toEqual(['cd189a93', 'cd189a93']);
-    const { groups } = await ask<{ groups: { rules: { name: string; health: string }[] }[] }>('rules');
-    const judged = groups.flatMap(({ rules }) => rules);
+    const judged = await eventually('every rule to be evaluated', async () => {
+      const { groups } = await ask<{ groups: { rules: { name: string; health: string }[] }[] }>('rules');
+      const rules = groups.flatMap((group) => group.rules);
+      return rules.some(({ health }) => health === 'unknown') ? undefined : rules;
+    });
     expect(judged.length).toBeGreaterThan(20);
     expect(judged.filter(({ health }) => health !== 'ok')).toEqual([]);
   },
-  120_000,
+  240_000,
 );
