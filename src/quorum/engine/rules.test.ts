@@ -1,0 +1,65 @@
+import { describe, expect, it } from 'vitest';
+import { group, newCase, requires, rule } from '../../../test/quorum/case.ts';
+import { decided } from '../../../test/quorum/engine-case.ts';
+import type { QuorumInput } from '../contract.ts';
+
+describe('rules', () => {
+  const applies = (more: object, act: Partial<QuorumInput['act']> = {}): boolean =>
+    decided({
+      act: { ...newCase().act, ...act },
+      rules: [rule('r1', [{ id: 'a1', requires: requires({ A: 1 }) }], more)],
+    }).alternatives.length === 1;
+
+  it('apply by power, channel and product', () => {
+    expect(applies({ channels: [], products: [] })).toBe(true);
+    expect(applies({ channels: ['app', 'bankline'], products: ['credit'] })).toBe(true);
+    expect(applies({ power: 'pay' })).toBe(false);
+    expect(applies({ channels: ['app'] })).toBe(false);
+    expect(applies({ products: ['fx'] })).toBe(false);
+  });
+
+  it('apply to an act without a product only with an empty list', () => {
+    const act = { power: 'sign', amountCents: 1, channel: 'bankline' };
+    const total = (products: string[]): number =>
+      decided({ act, rules: [rule('r1', [{ id: 'a1', requires: requires({ A: 1 }) }], { products })] })
+        .alternatives.length;
+    expect(total([])).toBe(1);
+    expect(total(['credit'])).toBe(0);
+  });
+
+  it('apply from their first instant to before their last', () => {
+    const at = '2026-11-22T15:00:00Z';
+    expect(applies({ from: at, to: null })).toBe(true);
+    expect(applies({ from: null, to: at })).toBe(false);
+    expect(applies({ from: '2026-11-22T15:00:01Z' })).toBe(false);
+  });
+
+  it('apply inside a half-open band, and without one to any act', () => {
+    const band = { minCents: 100, maxCents: 200 };
+    expect([99, 100, 199, 200].map((amountCents) => applies({ band }, { amountCents }))).toEqual([
+      false,
+      true,
+      true,
+      false,
+    ]);
+    expect(applies({ band }, { amountCents: null })).toBe(false);
+    expect(applies({ band: {} }, { amountCents: null })).toBe(false);
+    expect(applies({ band: { minCents: null, maxCents: null } }, { amountCents: 0 })).toBe(true);
+    expect(applies({}, { amountCents: null })).toBe(true);
+  });
+
+  it('are alternatives to one another', () => {
+    const output = decided({
+      groups: [group('A', 'p1', 'p2'), group('B', 'p3')],
+      rules: [
+        rule('r1', [{ id: 'a1', requires: requires({ A: 2 }) }]),
+        rule('r2', [{ id: 'a1', requires: requires({ B: 1 }) }], { version: 7 }),
+      ],
+    });
+    expect(output.coalitions.minimal).toEqual([['p3'], ['p1', 'p2']]);
+    expect(output.alternatives.map((one) => [one.rule, one.version, one.alternative])).toEqual([
+      ['r1', 1, 'a1'],
+      ['r2', 7, 'a1'],
+    ]);
+  });
+});
