@@ -1,0 +1,169 @@
+import { connect } from 'node:net';
+import { describe, expect, it } from 'vitest';
+import { lines, useSampleHttp } from '../../../test/services/sample-http.ts';
+import { Problem, problemBody, problemTypes } from './problem.ts';
+
+describe('error responses', () => {
+  const { url, call, post } = useSampleHttp();
+
+  it.each([{}, { 'content-type': 'application/json' }])(
+    'refuses a QUERY request without a body as a client error, with headers %j',
+    async (headers) => {
+      const { status } = await call('/v1/things', {
+        method: 'QUERY',
+        headers: { authorization: 'Bearer me orders:write', ...headers },
+      });
+      expect([400, 404]).toContain(status);
+      expect(lines.join()).not.toContain('request failed');
+    },
+  );
+
+  describe('are application/problem+json', () => {
+    it.each([
+      ['a body that is not JSON', () => post('{"name":'), 400, 'malformed-body'],
+      ['an empty body', () => post(''), 400, 'malformed-body'],
+      [
+        'a body of another type',
+        () => post('name=x', { 'content-type': 'text/plain' }),
+        415,
+        'unsupported-media-type',
+      ],
+      ['XML', () => post('<x/>', { 'content-type': 'application/xml' }), 415, 'unsupported-media-type'],
+      ['a body of more than 1 MiB', () => post(`"${'x'.repeat(1_048_576)}"`), 413, 'body-too-large'],
+      [
+        'bytes that are not UTF-8',
+        () => post(Buffer.from('{"name":"\xff"}', 'latin1')),
+        400,
+        'malformed-body',
+      ],
+      [
+        'a body nested 10,000 deep',
+        () => post(`${'['.repeat(10_000)}${']'.repeat(10_000)}`, {}, '/v1/anything'),
+        400,
+        'malformed-body',
+      ],
+      ['a path that is not there', () => call('/v1/nothing'), 404, 'not-found'],
+      ['a method that is not there', () => call('/v1/things', { method: 'DELETE' }), 404, 'not-found'],
+    ])('%s', async (_, ask, status, type) => {
+      const answer = await ask();
+      expect(answer).toMatchObject({ status, body: { type: `/problems/${type}`, status } });
+      expect(answer.headers.get('content-type')).toMatch(/^application\/problem\+json/);
+      expect(answer.body.requestId).toBe(answer.headers.get('x-request-id'));
+    });
+
+    it('every violation of a schema, with JSON pointers', async () => {
+      expect(await post('{"name":"long","nested":{"deep":"x"},"more":1,"~a/b.c":2}')).toMatchObject({
+        status: 422,
+        body: {
+          type: '/problems/validation-failed',
+          violations: [
+            { pointer: '/name', message: expect.any(String) },
+            { pointer: '/nested/deep', message: expect.any(String) },
+            { pointer: '/more', message: 'unknown field' },
+            { pointer: '/~0a~1b.c', message: 'unknown field' },
+          ],
+        },
+      });
+    });
+
+    it.each([
+      ['a body that says it is compressed', { 'content-encoding': 'gzip' }, 415, 'unsupported-media-type'],
+      ['a body that declares the identity encoding', { 'content-encoding': 'identity' }, 200, undefined],
+    ])('%s', async (_, headers, status, type) => {
+      const answer = await post('{"name":"x"}', headers);
+      expect([answer.status, answer.body.type]).toEqual([status, type && `/problems/${type}`]);
+    });
+
+    /** Bytes as they are, and all that comes back until the server ends the connection. */
+    const send = (bytes: string): Promise<string> =>
+      new Promise((resolve, reject) => {
+        const socket = connect(Number(new URL(url()).port), '127.0.0.1', () => socket.write(bytes));
+        let answer = '';
+        socket.setEncoding('utf8').on('data', (text: string) => {
+          answer += text;
+        });
+        socket.on('error', reject).on('close', () => resolve(answer));
+      });
+
+    it.each([
+      ['bytes that are not HTTP', '\x16\x03\x01\x02\r\n\r\n', 400, 'malformed-request'],
+      [
+        'two lengths of one body',
+        'POST /v1/things HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n',
+        400,
+        'malformed-request',
+      ],
+      ['no host', 'GET /livez HTTP/1.1\r\nConnection: close\r\n\r\n', 400, 'malformed-request'],
+    ])('%s', async (_, bytes, status, type) => {
+      const answer = await send(bytes);
+      expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
+      expect(answer).toMatch(/content-type: application\/problem\+json/i);
+      expect(JSON.parse(answer.slice(answer.indexOf('\r\n\r\n')))).toMatchObject({
+        type: `/problems/${type}`,
+        status,
+      });
+    });
+
+    it.each(['{"document": 52998224725 x}', '{"document" "52998224725"}', '{52998224725: 1}'])(
+      'and does not quote a body that could not be read: %s',
+      async (body) => {
+        const { text } = await post(body);
+        expect(text).not.toContain('52998');
+        expect(text).toMatch(/expected .* at character \d+/);
+      },
+    );
+  });
+
+  describe('hide internal details', () => {
+    const failing = (code?: string) =>
+      call(`/v1/failing${code ? `?code=${code}` : ''}`, {
+        headers: { authorization: 'Bearer me orders:read' },
+      });
+
+    it('when it fails: the reason is in the log, under the request id', async () => {
+      const answer = await failing();
+      expect(answer).toMatchObject({ status: 500, body: { type: '/problems/internal' } });
+      expect(answer.text).not.toMatch(/secret_table|10\.0\.0\.7|at .*\.ts/);
+      const logged = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
+      expect(logged).toContainEqual(
+        expect.objectContaining({ msg: 'request failed', requestId: answer.body.requestId, level: 'error' }),
+      );
+    });
+
+    it.each(['08006', '57P01', '53300', 'ECONNREFUSED', 'ECONNRESET'])(
+      'when the database is unavailable (%s): 503 with Retry-After',
+      async (code) => {
+        const answer = await failing(code);
+        expect(answer).toMatchObject({ status: 503, body: { type: '/problems/unavailable' } });
+        expect(answer.headers.get('retry-after')).toBe('5');
+        expect(answer.text).not.toContain('secret_table');
+      },
+    );
+  });
+
+  it('treats a parse error inside a route as a server error, and does not quote the input', async () => {
+    const { status, text } = await call('/v1/unreadable', {
+      headers: { authorization: 'Bearer me orders:read' },
+    });
+    expect(status).toBe(500);
+    expect(text).not.toContain('Ana');
+  });
+
+  it('documents every problem type at its address', async () => {
+    for (const [type, { status, title }] of Object.entries(problemTypes))
+      expect(await call(`/problems/${type}`)).toMatchObject({
+        status: 200,
+        body: { type: `/problems/${type}`, status, title },
+      });
+    for (const type of ['nothing', 'constructor', '__proto__'])
+      expect(await call(`/problems/${type}`)).toMatchObject({ status: 404 });
+  });
+
+  it('lists only the first 100 violations', async () => {
+    const violations = Array.from({ length: 1_000 }, (_, n) => ({ pointer: `/${n}`, message: 'wrong' }));
+    const { violations: told } = problemBody(
+      new Problem('validation-failed', 'See violations.', { violations }),
+    );
+    expect(told).toEqual(violations.slice(0, 100));
+  });
+});
