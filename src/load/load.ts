@@ -10,6 +10,7 @@ import {
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows } from '../platform/duckdb/session.ts';
 import { type LeasedRun, type Progress, runUnderLease } from '../platform/jobs/runs.ts';
+import { messageOf } from '../shared/errors.ts';
 import { loadKind, recordFiles, recordInterval } from './journal.ts';
 import { countRows, readFiles, type Selection, selectFiles, type Work } from './reading.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
@@ -18,6 +19,7 @@ import { postgresName } from './sources/postgres.ts';
 import { type FileSummary, fileSummary, type LoadSummary, modeOf } from './summary.ts';
 import { writePart } from './writing/data-files.ts';
 import { checkRejects, quarantineChange, rejectsOf } from './writing/quarantine.ts';
+import { applyReaders, narrowReaders, readersText } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import type { Schema } from './writing/schema.ts';
 import { dropIfNeverWritten, findTarget, prepareTable } from './writing/target.ts';
@@ -155,7 +157,8 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
   await selection.checkUnchanged();
   run.signal.throwIfAborted();
 
-  return commit(deps, { fence, id: runId, runId }, changes, async (tx, { snapshots }) => {
+  await narrowReaders(deps, request, fence);
+  const committed = await commit(deps, { fence, id: runId, runId }, changes, async (tx, { snapshots }) => {
     const snapshotId = snapshots[request.table];
     const { rows = summary.rows, updated = 0 } = upsert ?? {};
     const counts = { files: results.length, rows, updated, quarantined: summary.quarantined };
@@ -167,12 +170,25 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
     });
     return { ...summary, runId, rows, updated, snapshotId: snapshotId ?? null };
   });
+  await applyReaders(deps, request, fence).catch((cause: unknown) => {
+    const problem = `${runId} loaded the rows, but could not open ${request.table} to its new readers`;
+    throw new ExpectedError(`${problem}: ${messageOf(cause)}`, 1, { cause });
+  });
+  return committed;
+};
+
+/** A load whose files are all in the table writes no rows, but still sets the readers. */
+const loadNothing = async (work: Work, selection: Selection, run: LeasedRun): Promise<LoadSummary> => {
+  const { deps, request, notices } = work;
+  if (request.readers && (await applyReaders(deps, request, run.fence)))
+    notices.push(`changed the readers of ${request.table} to ${readersText(request.readers)}`);
+  return { ...summaryOf(work, selection, undefined, []), runId: run.runId, updated: 0 };
 };
 
 /**
  * Loads files, or a PostgreSQL table or query, into a lake table, which is created if it does not exist. The rows, the
  * quarantined rows, the list of loaded files, the ledger and the end of the run are one commit: a load that fails or
- * is killed changes no rows and can be run again.
+ * is killed changes no rows, adds no readers and can be run again.
  * @throws ExpectedError if an input cannot be read or is ambiguous, or if too many rows do not fit
  * @throws LeaseHeldError if another load holds the table
  */
@@ -188,8 +204,7 @@ export const load = async (deps: LoadDeps, request: LoadRequest): Promise<LoadSu
     { kind: loadKind, subject: table, source, input },
     (run) =>
       withWork(deps, request, run, async (work, selection) => {
-        if (selection.fresh.length === 0)
-          return { ...summaryOf(work, selection, undefined, []), runId: run.runId, updated: 0 };
+        if (selection.fresh.length === 0) return loadNothing(work, selection, run);
         try {
           return await writeAndCommit(work, selection, run);
         } catch (error) {

@@ -1,7 +1,6 @@
 import {
   changeSchema,
   currentSchema,
-  declaredReaders,
   dropTable,
   ensureTable,
   findTable,
@@ -13,6 +12,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type LoadedFile, loadedFiles, loadKind } from '../journal.ts';
 import type { LoadDeps, LoadRequest } from '../request.ts';
 import type { NamedColumn } from '../sources/input.ts';
+import { readersOf } from './readers.ts';
 import type { Schema } from './schema.ts';
 
 /** The table before a load. */
@@ -20,6 +20,7 @@ export type Target = {
   /** Empty if the table is new, or was left without rows by a failed or rolled back load: it is then created again. */
   readonly columns: readonly NamedColumn[];
   readonly loaded: readonly LoadedFile[];
+  /** Those that the table declares, not those that the load requests. */
   readonly readers: LoadRequest['readers'];
 };
 
@@ -31,7 +32,7 @@ export const columnsOf = (table: Table): NamedColumn[] =>
 /** @throws ExpectedError if the table belongs to another writer */
 export const findTarget = async ({ lake, pool }: LoadDeps, request: LoadRequest): Promise<Target> => {
   const table = await findTable(lake, request.table);
-  if (!table) return { columns: [], loaded: [], readers: request.readers };
+  if (!table) return { columns: [], loaded: [], readers: undefined };
   const { properties } = table.metadata;
   const owner = properties[ownerProperty];
   if (owner !== loadKind)
@@ -41,13 +42,10 @@ export const findTarget = async ({ lake, pool }: LoadDeps, request: LoadRequest)
     );
   const loaded = await loadedFiles(pool, table);
   const isUnused = loaded.length === 0 && (await tableFiles(lake, table)).length === 0;
-  const declared = declaredReaders(properties);
-  const readers =
-    request.readers ?? (declared === 'undeclared' || declared === 'legacy' ? undefined : declared);
-  return { columns: isUnused ? [] : columnsOf(table), loaded, readers };
+  return { columns: isUnused ? [] : columnsOf(table), loaded, readers: readersOf(table) };
 };
 
-/** Creates the table or adds the new columns. */
+/** Creates the table or adds the new columns. The readers stay as they were. */
 export const prepareTable = async (
   { lake }: LoadDeps,
   name: string,
