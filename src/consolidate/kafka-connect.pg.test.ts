@@ -57,3 +57,15 @@ it('reads its Avro files in each codec, and quarantines a truncated one', async 
   expect(await documents()).toEqual(Array.from({ length: 8 }, (_, id) => `{"id":${id}}`));
   expect(await fixture.rows(`${eventsTable}_quarantine`)).toMatchObject([{ reason: 'bad_avro' }]);
 });
+
+it('quarantines an Avro file whole if it is too large to be decoded', async () => {
+  const schema = { type: 'record', name: 'Pedido', fields: [{ name: 'text', type: 'string' }] };
+  const encoder = new avro.streams.BlockEncoder(schema);
+  for (let n = 0; n < 100; n++) encoder.write({ text: `\n{"n":${n}}\n${'x'.repeat(100)}` });
+  encoder.end();
+  await fixture.put(`${stem(0)}.avro`, await buffer(encoder));
+  const read = { ...fixture.deps.limits.read, maxFileBytes: 5_000 };
+  await fixture.run({ limits: { ...fixture.deps.limits, read } });
+  expect(await documents()).toEqual([]);
+  expect(await fixture.rows(`${eventsTable}_quarantine`)).toMatchObject([{ reason: 'bad_avro' }]);
+});

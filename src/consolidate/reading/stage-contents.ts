@@ -108,13 +108,15 @@ export const createReadWork = (limits: ReadLimits) => {
     const name = nameOf(key);
     const own = content.bytes.subarray(0, content.length);
     const isWhole = content.length <= limits.maxFileBytes;
-    const isLines = name.format === 'lines' || name.kafka !== undefined;
+    // Avro is decoded only in memory, and its bytes must never be cut as lines.
+    const isAvro = isAvroFile(own);
+    const isLines = !isAvro && (name.format === 'lines' || name.kafka !== undefined);
     // The hash of a file's start cannot tell that a large file of lines is unchanged.
     const object = identify(result, index, key, name, contentHash(own), isWhole || !isLines ? known : []);
     if (!object) return;
     const unpacked: Content | ParseFailure = isWhole
       ? unpack(content, limits.maxFileBytes)
-      : { reason: 'too_large', position: limits.maxFileBytes };
+      : { reason: isAvro ? 'bad_avro' : 'too_large', position: limits.maxFileBytes };
     if (isLines && 'reason' in unpacked && unpacked.reason === 'too_large') {
       postponed.set(result, [
         ...(postponed.get(result) ?? []),
