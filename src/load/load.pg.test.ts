@@ -3,6 +3,7 @@ import { type Loading, startLoading, typesOf } from '../../test/files/loading.ts
 import { findRun } from '../platform/jobs/runs.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
 import { loadRun } from './jobs.ts';
+import type { LoadSummary } from './load.ts';
 
 let t: Loading;
 beforeAll(async () => {
@@ -214,5 +215,35 @@ describe('large files', () => {
     expect(typesOf(odd)).toContain('n string');
     expect(odd).toMatchObject({ rows: 30_001, files: [{ rejects: [{ line: 30_002 }] }] });
     expect(await t.rows('SELECT count(*), sum(valor) FROM c.plain')).toEqual([[30_000, '450000000.00']]);
+  });
+});
+
+describe('timestamps with more than six decimals', () => {
+  const noteOf = ({ files }: LoadSummary): string | undefined => files[0]?.columns[1]?.note;
+
+  it.each([
+    ['small', 1],
+    ['large', 30_000],
+  ])('cuts them in a %s file, with a note', async (name, count) => {
+    const plain = `1,2026-03-05 10:00:00.123456,${'x'.repeat(130)}\n`.repeat(count);
+    const file = await t.file('ticks.csv', `id,at,text\n${plain}2,2026-03-05 10:00:00.1234569,x\n`);
+    const summary = await t.load(file, `d.${name}`);
+    expect(summary).toMatchObject({ rows: count + 1, quarantined: 0 });
+    expect(noteOf(summary)).toBe('cut to microseconds');
+    expect(await t.rows(`SELECT DISTINCT "at"::VARCHAR FROM d.${name}`)).toEqual([
+      ['2026-03-05 10:00:00.123456'],
+    ]);
+  });
+
+  it('has no note if only zeros are cut', async () => {
+    const file = await t.file('zeros.csv', 'id,at\n1,2026-03-05 10:00:00.1230000\n');
+    expect(noteOf(await t.load(file, 'd.zeros'))).toBe('');
+  });
+
+  it('quarantines a time just after midnight in a column of dates', async () => {
+    const text = 'id,at\n1,2026-03-05 00:00:00.0000000\n2,2026-03-05 00:00:00.0000001\n';
+    const summary = await t.load(await t.file('midnight.csv', text), 'd.dates', '--type', 'at=date');
+    expect(summary).toMatchObject({ rows: 1, quarantined: 1 });
+    expect(noteOf(summary)).toBe('');
   });
 });

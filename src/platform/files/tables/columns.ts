@@ -251,7 +251,9 @@ export const decideColumns = (
       const dateOrder =
         optionFor(options.dateOrder, title, aliases[at]) ??
         choose(where, profile.orders, conventions.dateOrder);
-      return { title, type, dateOrder, centuryStart: flags.shortYear && centuryStart, note };
+      const cut = flags.nanoseconds && type !== 'date' ? 'cut to microseconds' : undefined;
+      const notes = note && cut ? `${note}, ${cut}` : (note ?? cut);
+      return { title, type, dateOrder, centuryStart: flags.shortYear && centuryStart, note: notes };
     }
     const decimal =
       optionFor(options.decimal, title, aliases[at]) ?? choose(where, profile.marks, conventions.decimal);

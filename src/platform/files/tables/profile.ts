@@ -31,7 +31,16 @@ export type Profile = {
   readonly short: { valid: number; invalid: number };
 };
 
-type Flag = 'code' | 'currency' | 'percent' | 'exponent' | 'tiny' | 'time' | 'zone' | 'shortYear';
+type Flag =
+  | 'code'
+  | 'currency'
+  | 'percent'
+  | 'exponent'
+  | 'tiny'
+  | 'time'
+  | 'zone'
+  | 'shortYear'
+  | 'nanoseconds';
 
 const missingWords = /^(nan|null|none|n\/a|na|n\/d|nd|#n\/[ad]|\\n|(r\$\s*)?[-–—])$/i;
 const booleanWords = /^(?:(true|verdadeiro)|false|falso)$/i;
@@ -118,6 +127,7 @@ const addDate = (profile: Profile, text: string, line: number): boolean => {
   const date = readDate(text);
   if (!date) return false;
   if (date.time !== undefined) profile.flags.time = true;
+  if (date.time !== undefined && /\.\d{6}0*[1-9]/.test(date.time)) profile.flags.nanoseconds = true;
   if (date.zone !== undefined) profile.flags.zone = true;
   if (date.shortYear) profile.flags.shortYear = true;
   weigh(profile.orders, ['dmy', 'mdy'], date, { line, text });

@@ -49,8 +49,8 @@ const toDate =
     const date = readDate(text, centuryStart) ?? readDate(dateOfDigits(text));
     const day = date?.[dateOrder];
     if (!date || day === undefined) return undefined;
+    if (type === 'date') return /[1-9]/.test(date.time ?? '') ? undefined : day;
     const time = date.time?.slice(0, 15) ?? '00:00:00';
-    if (type === 'date') return /[1-9]/.test(time) ? undefined : day;
     if (type === 'timestamp') return date.zone === undefined ? `${day}T${time}` : undefined;
     return `${day}T${time}${date.zone ?? 'Z'}`;
   };
@@ -67,7 +67,10 @@ const converter = (column: Column): Convert => {
   return /^(date|time)/.test(type) ? toDate(column) : toNumber(column);
 };
 
-/** Converts the cells of one column. Nothing is rounded: a value with more digits than the type holds does not fit. */
+/**
+ * Converts the cells of one column. Nothing is rounded: a value with more digits than the type holds does not fit.
+ * Timestamps are the exception: they are cut to microseconds, because SQL Server and .NET write seven decimals.
+ */
 export const valueReader = (column: Column): ((cell: Cell | undefined) => Value) => {
   const { title, type, decimal, dateOrder } = column;
   const convert = converter(column);
