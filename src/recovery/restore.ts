@@ -1,11 +1,12 @@
-import { appendFile, chmod, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ExpectedError } from '../platform/cli/errors.ts';
-import { homeMode, makeHome } from '../platform/cli/home-dir.ts';
+import { makeHome } from '../platform/cli/home-dir.ts';
 import { mapSettled } from '../platform/concurrency.ts';
 import { makeDatabaseFolder } from '../platform/postgres/embedded-cluster.ts';
 import { formatLsn } from '../platform/postgres/lsn.ts';
 import { type BaseBackup, listBaseBackups, readHome } from './base-backup.ts';
+import { fillEmptyFolder } from './empty-folder.ts';
 import { writeHomeFiles } from './home-files.ts';
 import {
   type BackupChain,
@@ -33,17 +34,18 @@ export type RestoredFiles = { readonly backup: BaseBackup; readonly timeline: nu
  * Creates a PostgreSQL data folder from a base backup and the WAL after it. At its first start the server replays the
  * WAL and begins a new timeline. It refuses to start unless replay reaches the requested time or the last stored record.
  * Never writes to the store.
- * @throws ExpectedError if there is no suitable backup, or the WAL is damaged
+ * @throws ExpectedError if the folder is not empty, there is no suitable backup, or the WAL is damaged
  */
-export const restoreData = async (request: RestoreRequest, data: string): Promise<RestoredFiles> => {
+export const restoreData = (request: RestoreRequest, folder: string): Promise<RestoredFiles> =>
+  fillEmptyFolder(folder, (staging) => writeData(request, staging));
+
+const writeData = async (request: RestoreRequest, data: string): Promise<RestoredFiles> => {
   const { store, at, incomplete, notice = () => {} } = request;
   const chain = await findChain(request);
   const { timeline } = chain;
   const { backup, ...replay } = planRestore(chain, at);
   if (!incomplete) requireNoGap(chain.archive, replay);
   notice(`restoring base backup ${backup.id} of ${backup.finishedAt}, timeline ${timeline}`);
-  await mkdir(data, { recursive: true, mode: homeMode() });
-  await chmod(data, 0o700);
   await unpackBackup(store, backup, data);
   notice(`fetching ${replay.segments.length} WAL segments`);
   const pgWal = join(data, 'pg_wal');

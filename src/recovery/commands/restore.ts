@@ -31,7 +31,10 @@ export const addRestoreCommand = (program: Command, context: CliContext, reconci
       '--at <time>',
       'restore to this time, such as 2026-12-18T02:10:00Z (default: the end of the stored WAL)',
     )
-    .option('--into <folder>', 'write only the data files, for an external PostgreSQL server')
+    .option(
+      '--into <folder>',
+      'write only the data files into a new or empty folder, for an external PostgreSQL server',
+    )
     .option(...systemOption)
     .option(...timelineOption)
     .option('--incomplete', 'if the WAL is damaged or has a gap, restore what precedes it')
