@@ -1,4 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterEach, expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
@@ -58,4 +61,53 @@ it('the desk works with a role that may not change tables, once another has upgr
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
   await expect(pool.query('DELETE FROM trilha_auditoria')).rejects.toThrow('permission denied');
   await expect(pool.query('DROP TABLE envelopes')).rejects.toThrow('must be owner');
+});
+
+it('grants rights on tables in a schema other than public, where epochs and the journal also work', async () => {
+  await using opened = new AsyncDisposableStack();
+  const server = await testDatabase();
+  opened.defer(server.drop);
+  const owner = `owner_${randomBytes(4).toString('hex')}`;
+  const role = `${owner}_desk`;
+  for (const name of [owner, role]) await server.pool.query(`CREATE ROLE ${name} LOGIN PASSWORD 'segredo'`);
+  opened.defer(async () => void (await server.pool.query(`DROP ROLE ${owner}, ${role}`)));
+  await server.pool.query(`CREATE DATABASE ${owner}`);
+  opened.defer(async () => void (await server.pool.query(`DROP DATABASE ${owner} WITH (FORCE)`)));
+  const adminUrl = Object.assign(new URL(server.url), { pathname: owner }).href;
+  const urlOf = (username: string): string =>
+    Object.assign(new URL(adminUrl), { username, password: 'segredo' }).href;
+  const admin = openPool({ url: adminUrl });
+  opened.defer(() => admin.end());
+  // The setup of docs/connections.md.
+  await admin.query(`CREATE SCHEMA ${owner} AUTHORIZATION ${owner};
+    CREATE SCHEMA pgboss AUTHORIZATION ${owner};
+    CREATE EXTENSION btree_gist;
+    ALTER ROLE ${role} IN DATABASE ${owner} SET search_path = ${owner}, public`);
+  const home = await mkdtemp(join(tmpdir(), 'lastro-schema-'));
+  opened.defer(() => rm(home, { recursive: true, force: true }));
+
+  const { stderr } = await runCommand(register, ['schema', 'upgrade', '--grant-to', role], {
+    pool: admin,
+    env: { DATABASE_URL: urlOf(owner), LASTRO_HOME: home },
+  });
+
+  const pool = openPool({ url: urlOf(role), max: 4 });
+  opened.defer(() => pool.end());
+  await pool.query('SELECT FROM envelopes');
+  const desk = await openDesk({ database: { pool, url: urlOf(role), drop: async () => {} } });
+  opened.defer(desk.close);
+  expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
+  expect(await ensureEpoch(pool, { by: 'plantão', reason: 'restore' })).toBe(2);
+  await pool.query(
+    `INSERT INTO iceberg_tables (catalog_name, table_namespace, table_name)
+     VALUES ('lastro', 'ordens', 'ordens_arquivadas')`,
+  );
+  expect((await pool.query('SELECT kind FROM journal_entries')).rows).toEqual([{ kind: 'archive.table' }]);
+  await expect(pool.query('DELETE FROM trilha_auditoria')).rejects.toThrow('permission denied');
+  const { rows: boundToPublic } = await admin.query(
+    `SELECT proname FROM pg_proc WHERE pronamespace = $1::regnamespace AND proconfig::text LIKE '%public%'`,
+    [owner],
+  );
+  expect(boundToPublic).toEqual([]);
+  expect(stderr).toContain(`the tables are in the schema ${owner}`);
 });

@@ -7,6 +7,7 @@ import { openLog } from '../../platform/log.ts';
 import { schemaStatus } from '../../platform/postgres/migrations.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { checkRightsToInstall } from '../../platform/postgres/requirements.ts';
+import { schemaOfTables } from '../../platform/postgres/table-schema.ts';
 import { upgradeDatabase } from '../../platform/postgres/upgrade/upgrade.ts';
 import { allQueues } from '../queues.ts';
 import { openCommandPostgres } from './postgres.ts';
@@ -66,7 +67,14 @@ const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOpti
     const log = openLog({ level: 'warn', service: 'schema', destination: context.stderr });
     const jobs = await openJobs({ url: postgres.url, queues: allQueues, works: false, log });
     await jobs.close();
-    if (grantTo !== undefined) await grant(postgres.pool, grantTo);
+    if (grantTo !== undefined) {
+      const schema = await schemaOfTables(postgres.pool);
+      await grant(postgres.pool, schema, grantTo);
+      if (schema !== 'public')
+        context.stderr.write(
+          `lastro: the tables are in the schema ${schema}, which must be first in the search_path of ${grantTo}; see docs/connections.md#postgresql\n`,
+        );
+    }
   } finally {
     await postgres.close();
   }
@@ -79,10 +87,10 @@ const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOpti
 };
 
 /** What processes need, and nothing with which the audit trail or the tables themselves could be changed. */
-const grant = (pool: Pool, name: string): Promise<void> =>
+const grant = (pool: Pool, ownSchema: string, name: string): Promise<void> =>
   transaction(pool, async (tx) => {
     const role = escapeIdentifier(name);
-    for (const schema of ['public', 'pgboss'])
+    for (const schema of [escapeIdentifier(ownSchema), 'pgboss'])
       for (const sql of [
         `GRANT USAGE ON SCHEMA ${schema} TO ${role}`,
         `GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA ${schema} TO ${role}`,

@@ -6,6 +6,7 @@ import type pg from 'pg';
 import { messageOf } from '../../shared/errors.ts';
 import { ExpectedError, expectedError } from '../cli/errors.ts';
 import type { Db } from './pool.ts';
+import { bindFunctionsToSchema } from './table-schema.ts';
 import { conversionMarker, isFirstRelease } from './upgrade/first-release.ts';
 
 export type Migration = {
@@ -226,5 +227,6 @@ export const recordMigration = async (
 /** Runs and records a migration in the caller's transaction. */
 export const applyMigration = async (client: pg.PoolClient, migration: Migration): Promise<void> => {
   await runScript(client, migration.name, migration.sql);
+  await bindFunctionsToSchema(client);
   await recordMigration(client, migration);
 };
