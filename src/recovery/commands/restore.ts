@@ -44,6 +44,7 @@ export const addRestoreCommand = (program: Command, context: CliContext, reconci
       `
 Nothing is overwritten. Stop everything that uses the old database first, or both would accept orders.
 Exit code 1 if the WAL cannot be replayed to its end, or something in the object store cannot be recovered.
+If the original database is still running, the result is a copy: exit code 0, but reconciliation.finished is false in --json.
 
 Examples:
   lastro restore
@@ -107,6 +108,7 @@ const restoreEmbedded = async (
     { backup: backup.id, timeline, lastCommit, home, seconds, reconciliation: result },
     `The database is back in ${home}, as of ${lastCommit.toISOString()}, in ${seconds.toFixed(1)} s.\n${text}`,
   );
+  // A rehearsal beside the running original succeeds, although its reconciliation never finishes.
   if (result.problems.length > 0) process.exitCode = 1;
 };
 
