@@ -11,7 +11,7 @@ import type { Alert, Message } from './contract.ts';
 import { personOf, type Routes } from './routing/routes-file.ts';
 import { findAlerts, recordAttempt, unsentMessage } from './store.ts';
 
-/** Tries again what did not go out at once: for about a day. */
+/** Retries a notification whose first delivery failed, for about five hours. */
 export const alertMessageQueue: Queue<{ messageId: string }> = {
   name: 'alert_messages',
   retryLimit: 12,
