@@ -1,9 +1,11 @@
 import type { Pool } from 'pg';
 import { areasOnLegalHold } from '../archive/archive.ts';
+import { storedBodyFolder } from '../platform/messaging/sqs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
+import { ObjectNotFoundError, readText, type Store } from '../platform/store/store.ts';
 
-/** An order of the desk that has to do with a person. `keptUntil`: null where it may be erased now. */
+/** An order of the desk that has to do with a person. `kept` is null where it may be erased now. */
 export type PersonsOrder = {
   orderId: string;
   areaId: string;
@@ -37,27 +39,28 @@ type OrderRow = {
  * The orders of the desk in which a person (CPF) has a part. Decided ones are kept for the legal term of their
  * evidence (LGPD, Lei 13.709/2018, art. 16, I); nothing keeps those that were cancelled or abandoned.
  */
-export const ordersOfPerson = async (db: Pool, cpf: string): Promise<PersonsOrder[]> => {
+export const ordersOfPerson = async (db: Pool, cpf: string, now: Date): Promise<PersonsOrder[]> => {
   const held = new Set(await areasOnLegalHold(db));
   const { rows } = await db.query<OrderRow>(ordersSql, [cpf]);
   return rows.map((row) => ({
     orderId: row.envelope_id,
     areaId: row.area_id,
     createdAt: row.data_criacao,
-    kept: keptBy(row, held),
+    kept: keptBy(row, held, now),
   }));
 };
 
-const keptBy = (row: OrderRow, held: ReadonlySet<string>): PersonsOrder['kept'] => {
+const keptBy = (row: OrderRow, held: ReadonlySet<string>, now: Date): PersonsOrder['kept'] => {
   if (held.has(row.area_id)) return { ground: 'legal_hold', until: null };
   if (row.decidido_em === null) return { ground: 'open', until: null };
+  if (row.excluir_em !== null && row.excluir_em <= now) return null;
   return row.motivo_falha === 'cancelada' || row.motivo_falha === 'abandoned'
     ? null
     : { ground: 'retention', until: row.excluir_em };
 };
 
 /**
- * Erases orders whole, with their parties, people, evidence, messages and kept answers. The audit trail stays: it names
+ * Erases orders whole, with their parties, people, evidence, messages, e-mails and kept answers. The audit trail stays: it names
  * people by opaque ids alone.
  */
 export const eraseOrders = async (
@@ -69,6 +72,10 @@ export const eraseOrders = async (
   const keys = orders.map(({ orderId }) => orderId);
   await transaction(db, async (tx) => {
     await tx.query('DELETE FROM mensagens WHERE envelope_id = ANY ($1)', [keys]);
+    await tx.query(
+      'DELETE FROM emails WHERE email_id IN (SELECT notificacao_id FROM notificacoes WHERE envelope_id = ANY ($1))',
+      [keys],
+    );
     await tx.query('DELETE FROM chaves_idempotencia WHERE local_http = ANY ($1)', [
       keys.map((key) => `/v1/orders/${key}`),
     ]);
@@ -76,4 +83,36 @@ export const eraseOrders = async (
     for (const { orderId: resource, areaId } of orders)
       await recordAudit(tx, { at, by, action: 'order.erase', resource, areaId, detail: { reference } });
   });
+};
+
+/** Erases the messages that name a person and have outlived their order, as undelivered ones do. Holds keep them. */
+export const eraseOrphanedMessages = async (db: Pool, cpf: string, until: Date): Promise<void> => {
+  await db.query(
+    `WITH orphaned AS MATERIALIZED (
+       SELECT mensagem_id, corpo FROM mensagens m
+       WHERE tipo LIKE 'envelope.%' AND area_id <> ALL ($2) AND data_criacao <= $3
+         AND NOT EXISTS (SELECT FROM envelopes e WHERE e.envelope_id = m.envelope_id))
+     DELETE FROM mensagens WHERE mensagem_id IN (SELECT mensagem_id FROM orphaned WHERE strpos(corpo, $1) > 0)`,
+    [`"${cpf}"`, await areasOnLegalHold(db), until],
+  );
+};
+
+/**
+ * Does the same for message bodies in the object store. They are found by their content, because they can outlive
+ * their rows. Returns the prefix under which a bucket may still have their versions.
+ */
+export const eraseStoredMessages = async (db: Pool, store: Store, cpf: string): Promise<string> => {
+  const held = new Set(await areasOnLegalHold(db));
+  for (const key of await Array.fromAsync(store.list(storedBodyFolder), (object) => object.key)) {
+    const body = await readText(store, key).catch((error: unknown) => {
+      // A lifecycle rule removed it after it was listed.
+      if (error instanceof ObjectNotFoundError) return '';
+      throw error;
+    });
+    if (!body.includes(`"${cpf}"`)) continue;
+    const { orderKey, areaId } = JSON.parse(body) as { orderKey?: string; areaId: string };
+    const { rowCount } = await db.query('SELECT FROM envelopes WHERE envelope_id = $1', [orderKey]);
+    if (rowCount === 0 && !held.has(areaId)) await store.remove(key);
+  }
+  return storedBodyFolder;
 };

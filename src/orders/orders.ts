@@ -27,7 +27,13 @@ import type { OrderView } from './view/view.ts';
 
 export { resumeWaiting } from './assembly/assembly.ts';
 export type { OrdersDeps } from './dependencies.ts';
-export { eraseOrders, ordersOfPerson, type PersonsOrder } from './erasure.ts';
+export {
+  eraseOrders,
+  eraseOrphanedMessages,
+  eraseStoredMessages,
+  ordersOfPerson,
+  type PersonsOrder,
+} from './erasure.ts';
 export { personIds } from './person-ids.ts';
 export { reviewRoutes } from './review/routes.ts';
 export { countViews, findOrders } from './view/find-orders.ts';

@@ -6,8 +6,9 @@ import { type OpenedArchive, withArchive } from '../dependencies.ts';
 import { textOf } from '../dynamodb/item.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import { copyPurger } from '../erasure/copies.ts';
-import { type Erased, erase, type ReportedMention } from '../erasure/erase.ts';
+import { type Erased, erase } from '../erasure/erase.ts';
 import type { Subject } from '../erasure/find-subject.ts';
+import { otherCopiesText } from '../erasure/outcome.ts';
 import { type Identifier, parseIdentifier } from '../erasure/pii-scan.ts';
 import { archiveStatus } from '../run/status.ts';
 import { type Bucket, lifecycleRules, openBucket } from '../table/bucket-lifecycle.ts';
@@ -95,11 +96,8 @@ const liveOrders = async (table: OrdersTable, ids: readonly string[]): Promise<s
   return live;
 };
 
-const mentionText = ({ orderId, areaId, where, kind, outcome }: ReportedMention): string =>
-  `  ${orderId} (${areaId}) ${kind} in ${where}: ${outcome}`;
-
 const erasedText = (result: Erased): string => {
-  const { erasureId, found, mentions, retained, reports, live, refs } = result;
+  const { erasureId, found, retained, reports, refs } = result;
   const lines = [`${found.length} orders found`];
   for (const { orderId, areaId, ground, until } of retained.slice(0, 20))
     lines.push(
@@ -110,11 +108,7 @@ const erasedText = (result: Erased): string => {
     lines.push(
       `${erasureId}: ${result.erased} orders erased, ${result.anonymised} anonymised, ${result.files} files rewritten, ${result.snapshots} snapshots and ${result.versions} object versions removed`,
     );
-  if (mentions.length > 0)
-    lines.push(`mentions in other people's orders:`, ...mentions.slice(0, 50).map(mentionText));
-  if (mentions.length > 50) lines.push(`  and ${mentions.length - 50} more; see --json`);
-  if (live.length > 0)
-    lines.push(`also in DynamoDB, where the order service must erase them: ${live.join(', ')}`);
+  lines.push(...otherCopiesText(result));
   if (refs.length > 0)
     lines.push(`branches or tags keep older snapshots; drop them and erase again: ${refs.join(', ')}`);
   lines.push(`issued reports that may contain them: ${reports.join(', ') || 'none'}`);

@@ -1,6 +1,6 @@
-import { copyPurger, eraseArchived } from '../../archive/archive.ts';
+import { copyPurger, eraseArchived, hasRemainingData, otherCopiesText } from '../../archive/archive.ts';
 import type { MandateErasure } from '../../mandates/mandates.ts';
-import type { PersonsOrder } from '../../orders/orders.ts';
+import { eraseStoredMessages, type PersonsOrder } from '../../orders/orders.ts';
 import {
   type CliContext,
   type RegisterCommands,
@@ -39,7 +39,7 @@ export const register: RegisterCommands = (program, context) => {
 Examples:
   lastro erase 52998224725 --reference LGPD-118 --dry-run
   lastro erase 52998224725 --client cli_01K… --reference LGPD-118
-Exit codes: 0 everything was erased, 1 some data must be retained (it is listed), 2 invalid usage.`,
+Exit codes: 0 everything was erased, 1 some data remains (it is listed), 2 invalid usage.`,
     )
     .action((cpf: string, options: EraseOptions) => erase(context, plainDocument(cpf), options));
 };
@@ -61,16 +61,17 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
     const at = new Date();
     const request = { cpf, reference, by: localUser(), at, dryRun, reports: archive?.reports ?? [] };
     const { desk, ...others } = await erasePerson(journal, request);
-    if (!dryRun) await copyPurger(config, store)([await removeEndedReportFiles(db, store, at)]);
+    if (!dryRun) {
+      const prefixes = [
+        await removeEndedReportFiles(db, store, at),
+        await eraseStoredMessages(db, store, cpf),
+      ];
+      await copyPurger(config, store)(prefixes);
+    }
     const erased = desk.erased.map(({ orderId }) => orderId);
     const answer = { dryRun, desk: { erased, kept: desk.kept }, archive, ...others };
     await writeOutput(context, json, answer, textOf(answer));
-    if (
-      desk.kept.length +
-        others.mandates.kept.length +
-        (archive ? archive.retained.length + archive.refs.length : 0) >
-      0
-    )
+    if (desk.kept.length + others.mandates.kept.length > 0 || (archive && hasRemainingData(archive)))
       process.exitCode = 1;
   });
 };
@@ -116,6 +117,7 @@ const textOf = ({
     ...(archive?.refs ?? []).map(
       (name) => `  the branch or tag ${name} keeps older snapshots; drop it and erase again`,
     ),
+    ...(archive ? otherCopiesText(archive) : []),
     `mandates: ${dryRun ? 'would be ' : ''}removed from ${mandates.versions} versions and changes, kept in ${mandates.kept.length} records`,
     ...mandates.kept.map(({ record, ground }) => `  ${record}: ${mandateGrounds[ground]}`),
     `reports: ${reports.length} files ${dryRun ? 'would be deleted' : 'deleted'}`,

@@ -2,7 +2,12 @@ import { escapeIdentifier, type Pool } from 'pg';
 import { z } from 'zod';
 import { areasOnLegalHold } from '../../archive/archive.ts';
 import { eraseFromMandates, type MandateErasure } from '../../mandates/mandates.ts';
-import { eraseOrders, ordersOfPerson, type PersonsOrder } from '../../orders/orders.ts';
+import {
+  eraseOrders,
+  eraseOrphanedMessages,
+  ordersOfPerson,
+  type PersonsOrder,
+} from '../../orders/orders.ts';
 import {
   addJournalEntry,
   type Journal,
@@ -42,7 +47,7 @@ const eraseFromDatabase = async (
 ): Promise<PersonErased> => {
   const { cpf, by, at, reference, dryRun } = request;
   const { until } = request;
-  const orders = (await ordersOfPerson(db, cpf)).filter(({ createdAt }) => !until || createdAt <= until);
+  const orders = (await ordersOfPerson(db, cpf, at)).filter(({ createdAt }) => !until || createdAt <= until);
   const erased = orders.filter(({ kept }) => kept === null);
   const reports = [
     ...new Set([
@@ -53,6 +58,7 @@ const eraseFromDatabase = async (
   ];
   if (!dryRun) {
     await eraseOrders(db, erased, { by, at, reference });
+    await eraseOrphanedMessages(db, cpf, at);
     await expireReports(db, reports, at);
   }
   const mandates = await eraseFromMandates(db, cpf, request);

@@ -133,9 +133,9 @@ describe('signatures', () => {
       expect.arrayContaining(['Já assinou Bruno Teixeira.', 'Falta a assinatura de Ana Beatriz Moraes.']),
     );
     expect(partial.timeline.filter(({ type }) => type === 'signatures_reported')).toHaveLength(1);
-    expect((await ordersOfPerson(desk.db, declaredPeople.ana)).map(({ orderId }) => orderId)).toContain(
-      orderKey,
-    );
+    expect(
+      (await ordersOfPerson(desk.db, declaredPeople.ana, new Date())).map(({ orderId }) => orderId),
+    ).toContain(orderKey);
 
     await skipPause(desk, orderKey);
     expect((await post(orderKey, 'remind')).status).toBe(200);

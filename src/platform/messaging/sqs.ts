@@ -10,6 +10,9 @@ import type { DeliveredMessage } from './webhooks.ts';
  */
 const limitBytes = 262_144 - 1_024;
 
+/** Where the object store has the bodies that are too large for SQS. */
+export const storedBodyFolder = 'messages/';
+
 /**
  * Sends messages to SQS. On a FIFO queue those of one order are a group, and the message's id de-duplicates.
  * A body over the limit goes to the object store first, and the queue gets a reference to it.
@@ -54,7 +57,7 @@ export const openSqs = ({
 
 /** The key follows from the message's id: a repeated delivery writes the same object again. */
 const storeBody = async (store: Pick<Store, 'put' | 'url'>, message: DeliveredMessage): Promise<string> => {
-  const key = `messages/${message.at.toISOString().slice(0, 10)}/${message.id}.json`;
+  const key = `${storedBodyFolder}${message.at.toISOString().slice(0, 10)}/${message.id}.json`;
   await store.put(key, message.body);
   // Consumers and EventBridge rules route by these, without fetching the body.
   const { type, areaId } = JSON.parse(message.body) as { type?: string; areaId?: string };

@@ -1,0 +1,137 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { cpfOfPerson } from '../../../sandbox/natural-persons.ts';
+import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
+import { order } from '../../../test/archive/test-archive.ts';
+import { runCommand } from '../../../test/services/command-line.ts';
+import { type Desk, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { registerWith } from '../../archive/cli.ts';
+import { register } from './erase.ts';
+
+let desk: Desk;
+let dynamo: OrdersStandIn;
+beforeAll(async () => {
+  dynamo = await startOrdersTable();
+  desk = await openDesk();
+});
+afterAll(async () => {
+  await desk.close();
+  await dynamo.close();
+});
+afterEach(() => {
+  process.exitCode = undefined;
+});
+
+const run = async (commands, args) => {
+  process.exitCode = undefined;
+  const env = {
+    DATABASE_URL: desk.databaseUrl,
+    LASTRO_HOME: desk.home,
+    AWS_ENDPOINT_URL_DYNAMODB: dynamo.url,
+  };
+  const { stdout } = await runCommand(commands, args, { pool: desk.db, env });
+  return { stdout, exitCode: process.exitCode ?? 0 };
+};
+
+const erase = (cpf, ...args) => run(register, ['erase', cpf, '--reference', 'LGPD-1', ...args]);
+
+/** A decided order of a person, with its notification in the mail outbox and its message in the store. */
+const decidedOrder = async (cpf) => {
+  const { orderKey } = await desk.decide(orderOf('alone', { requester: { type: 'person', document: cpf } }));
+  await desk.db.query(
+    `WITH mail AS (INSERT INTO emails (email_id, destinatario, assunto, corpo, criado_em)
+       VALUES ('mailed_' || $1, 'ana@example.com', 'Assinatura pendente', 'Ana', now()))
+     INSERT INTO notificacoes (envelope_id, destinatario, rodada, modelo, notificacao_id, enviada_em)
+     VALUES ($1, 'pes_ana', 0, 'signature_requested', 'mailed_' || $1, now())`,
+    [orderKey],
+  );
+  const { rows } = await desk.db.query('SELECT mensagem_id, corpo FROM mensagens WHERE envelope_id = $1', [
+    orderKey,
+  ]);
+  const key = `messages/2026-01-01/${rows[0].mensagem_id}.json`;
+  await desk.parts.store.store.put(key, rows[0].corpo);
+  const copies = async () => {
+    const { rows: found } = await desk.db.query(
+      `SELECT 'order' AS copy FROM envelopes WHERE envelope_id = $1
+       UNION SELECT 'mail' FROM emails WHERE email_id = 'mailed_' || $1
+       UNION SELECT 'message' FROM mensagens WHERE envelope_id = $1`,
+      [orderKey],
+    );
+    const objects = await Array.fromAsync(desk.parts.store.store.list(key), () => 'object');
+    return [...found.map(({ copy }) => copy), ...objects].sort();
+  };
+  return { orderKey, copies };
+};
+
+const everything = ['mail', 'message', 'object', 'order'];
+
+describe('lastro erase, on the desk', () => {
+  it('erases a decided order with all its copies once its retention period has ended', async () => {
+    const cpf = cpfOfPerson('somebody');
+    const [ended, current] = [await decidedOrder(cpf), await decidedOrder(cpf)];
+    await desk.db.query(`UPDATE envelopes SET excluir_em = now() - interval '1 day' WHERE envelope_id = $1`, [
+      ended.orderKey,
+    ]);
+    await erase(cpf, '--dry-run');
+    expect(await ended.copies()).toContain('object');
+
+    const { stdout, exitCode } = await erase(cpf);
+    expect(await ended.copies()).toEqual([]);
+    expect(await current.copies()).toEqual(everything);
+    expect(stdout).toContain(`${current.orderKey} (CRD01) is retained until`);
+    expect(exitCode).toBe(1);
+  });
+
+  it('erases the messages of an order that retention has deleted, except under a legal hold', async () => {
+    const cpf = cpfOfPerson('mother');
+    const [own, other] = [await decidedOrder(cpf), await decidedOrder(cpfOfPerson('father'))];
+    await desk.db.query('DELETE FROM envelopes WHERE envelope_id = ANY ($1)', [
+      [own.orderKey, other.orderKey],
+    ]);
+    const remains = ['mail', 'message', 'object'];
+
+    await desk.db.query(
+      `INSERT INTO archive_areas (area_id, hold_reason, hold_since, hold_by) VALUES ('CRD01', 'Processo 1', now(), 'x')`,
+    );
+    await erase(cpf);
+    expect(await own.copies()).toEqual(remains);
+
+    await desk.db.query('DELETE FROM archive_areas');
+    expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
+    // Nothing links the e-mail to the person any more. It expires after 90 days.
+    expect(await own.copies()).toEqual(['mail']);
+    expect(await other.copies()).toEqual(remains);
+  });
+});
+
+describe('lastro erase, in the archive', () => {
+  const archive = async (item) => {
+    await dynamo.load([item]);
+    await run(registerWith({ issuedReports: async () => [] }), ['archive', 'run']);
+  };
+
+  it('lists an order that is still in DynamoDB, and exits with 1', async () => {
+    const cpf = cpfOfPerson('husband');
+    const item = order('ord_viva', { cliente_requisitante_id: { S: cpf } });
+    await archive(item);
+    await dynamo.load([item]);
+    const { stdout, exitCode } = await erase(cpf);
+    expect(stdout).toMatch(/also in DynamoDB.*ord_viva/);
+    expect(exitCode).toBe(1);
+  });
+
+  it("lists a mention that stays in somebody else's order, and exits with 1", async () => {
+    const cpf = cpfOfPerson('wife');
+    await archive(order('ord_numero', { avalista: { N: cpf } }));
+    const { stdout, exitCode } = await erase(cpf);
+    expect(stdout).toContain('ord_numero (CRD01) cpf in avalista: kept');
+    expect(exitCode).toBe(1);
+  });
+
+  it('exits with 0 if every mention was replaced', async () => {
+    const cpf = cpfOfPerson('stranger');
+    await archive(order('ord_texto', { nota: { S: `ver CPF ${cpf}` } }));
+    const { stdout, exitCode } = await erase(cpf);
+    expect(stdout).toContain('ord_texto (CRD01) cpf in nota: replaced');
+    expect(exitCode).toBe(0);
+  });
+});
