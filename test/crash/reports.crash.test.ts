@@ -150,9 +150,14 @@ describe('reports whose workers are killed with SIGKILL at each named point, twi
     expect(stored.sort()).toEqual(ended.flatMap(({ objeto }) => objeto ?? []).sort());
     // What the killed ones staged goes with the next process; the folder of a live one (this one) stays.
     await desk.parts.reports.workFolder();
-    await removeDeadWorkFolders(desk.home);
-    expect(await readdir(join(desk.home, 'tmp'))).toEqual([
-      expect.stringContaining(`process-${process.pid}-`),
-    ]);
+    const { home } = desk;
+    const workFolders = async () => {
+      await removeDeadWorkFolders(home);
+      return readdir(join(home, 'tmp'));
+    };
+    // A scheduled run that a killed worker started is a process of its own, and keeps its folder until it ends.
+    await expect
+      .poll(workFolders, { timeout: 90_000, interval: 500 })
+      .toEqual([expect.stringContaining(`process-${process.pid}-`)]);
   });
 });
