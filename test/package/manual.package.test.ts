@@ -7,8 +7,9 @@ import { examplesOf, missingLine, runScript } from './examples.ts';
 import { emptyFolder, installed, launcher, start } from './install.ts';
 
 const guides =
-  `archive consolidate consorcio data desk-api erasure lake ledger library load mandates migrate models monitoring
-  orders pipelines quarantine quorum quorum-certificate reports sandbox schedules sql`
+  `archive connections consolidate consorcio data desk-api erasure identity lake ledger library load mandates migrate
+  models monitoring orders pipelines quarantine quorum quorum-certificate recovery reports sandbox schedules sql
+  upgrading`
     .split(/\s+/)
     .map((name) => `docs/${name}.md`);
 
