@@ -145,6 +145,7 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--order <id>', 'order id; repeatable', repeated)
     .option('--area <id>', 'restore the orders of this area')
     .option('--month <month>', 'restore orders created in this month, such as 2025-03')
+    .option('--from-table <name>', 'restore the orders that were archived from this DynamoDB table')
     .option('--keep-days <days>', 'days before restored orders can be archived again', positiveOption, 90)
     .option('--dry-run', 'show what would be restored')
     .option(...jsonOption)

@@ -22,9 +22,9 @@ eachTestArchive((made) => {
 const without = (item: Item, name: string): Item =>
   Object.fromEntries(Object.entries(item).filter(([key]) => key !== name));
 
-const restored = async (orders: MemoryOrders): Promise<Restored[]> => {
+const restored = async (orders: MemoryOrders, name = 'ordens'): Promise<Restored[]> => {
   const found: Restored[] = [];
-  const request = { areaId: 'CRD01', by: 'ana', keepDays: 1, dryRun: true };
+  const request = { table: name, areaId: 'CRD01', by: 'ana', keepDays: 1, dryRun: true };
   for await (const each of restoreOrders({ ...archive.deps, table: orders }, request)) found.push(each);
   return found;
 };
@@ -103,7 +103,9 @@ it('archives and restores on in a table that was restored under another name', a
   const { counts } = await archive.run({ table: copy }, { table: 'ordens-restaurada' });
   expect(counts).toMatchObject({ archived: 0, again: 3, removed: 3, waiting: 0 });
   expect(copy.items.size).toBe(0);
-  expect((await restored(copy)).map(({ outcome }) => outcome)).toEqual(Array(3).fill('would be restored'));
+  expect((await restored(copy, 'ordens-restaurada')).map(({ outcome }) => outcome)).toEqual(
+    Array(3).fill('would be restored'),
+  );
 });
 
 it('leaves a batch to the run that is at work on the table it came from', async () => {

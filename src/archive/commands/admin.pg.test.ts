@@ -138,6 +138,7 @@ describe('restoring', () => {
   ): Promise<Record<string, string>> => {
     const outcomes: Record<string, string> = {};
     for await (const { orderId, outcome } of restoreOrders(archive.deps, {
+      table: 'ordens',
       by: 'ana',
       keepDays: 30,
       ...request,
@@ -175,7 +176,7 @@ describe('restoring', () => {
         throw new Error('the answer was lost');
       },
     };
-    const request = { orderIds: ['o3'], by: 'ana', keepDays: 30 };
+    const request = { table: 'ordens', orderIds: ['o3'], by: 'ana', keepDays: 30 };
     const dying = Array.fromAsync(restoreOrders({ ...archive.deps, table: lost }, request));
     await expect(dying).rejects.toThrow('lost');
     // Not archived again at once; later only removed again.

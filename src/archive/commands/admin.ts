@@ -147,20 +147,30 @@ type RestoreOptions = Json & {
   order?: string[];
   area?: string;
   month?: string;
+  fromTable?: string;
   keepDays: number;
   dryRun?: boolean;
 };
 
+const leftOutText = (table: string, count: number): string =>
+  count === 1
+    ? `1 order archived from table ${table} was left out; --from-table ${table} restores it\n`
+    : `${count} orders archived from table ${table} were left out; --from-table ${table} restores them\n`;
+
 /** `lastro archive restore` */
 export const restoreCommand = (context: CliContext, options: RestoreOptions): Promise<void> =>
   withArchive(context, async (archive) => {
-    const { order, area, month, keepDays } = options;
+    const { order, area, month, fromTable, keepDays } = options;
     if (!order && area === undefined && month === undefined)
       throw new ExpectedError('expected --order, --area or --month to select the orders to restore');
     if (order && (area !== undefined || month !== undefined))
       throw new ExpectedError('expected --order or --area and --month, found both');
     const counts: Record<string, number> = {};
+    const leftOut = new Map<string, number>();
+    const { table } = archive.request;
     const restored = restoreOrders(archive, {
+      table,
+      fromTable,
       by: operator(),
       keepDays,
       signal: context.signal,
@@ -169,15 +179,22 @@ export const restoreCommand = (context: CliContext, options: RestoreOptions): Pr
       dryRun: options.dryRun,
       month: month === undefined ? undefined : parseMonth(month),
     });
-    for await (const { orderId, outcome } of restored) {
+    for await (const { orderId, outcome, otherTable } of restored) {
       counts[outcome] = (counts[outcome] ?? 0) + 1;
       if ((order && outcome === 'newer') || outcome === 'not archived')
         context.stderr.write(`${orderId}: ${outcome}\n`);
+      if (otherTable === undefined) continue;
+      if (order)
+        context.stderr.write(
+          `${orderId}: archived from table ${otherTable}, not from ${fromTable ?? table}\n`,
+        );
+      else leftOut.set(otherTable, (leftOut.get(otherTable) ?? 0) + 1);
     }
+    for (const [otherTable, count] of leftOut) context.stderr.write(leftOutText(otherTable, count));
     const text = Object.entries(counts).map(([outcome, count]) => `${count} ${outcome}`);
     await writeOutput(context, options.json, counts, text.join(', ') || 'nothing to restore');
     // Of an area, newer versions are what one expects.
-    if (order && (counts.newer ?? 0) + (counts['not archived'] ?? 0) > 0) process.exitCode = 1;
+    if (order && (counts.newer || counts['not archived'] || counts['of another table'])) process.exitCode = 1;
   });
 
 /** `lastro archive show ORDER`: every look is in the audit trail; personal data are masked unless a reason is given. */

@@ -6,8 +6,9 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { itemHash } from '../dynamodb/item.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
-import { type ArchivedVersion, versionsOf } from '../journal/versions.ts';
+import type { ArchivedVersion } from '../journal/versions.ts';
 import { readVersions } from '../table/read-versions.ts';
+import { type RestoreSelection, selectVersions } from './restore-selection.ts';
 
 type RestoreDeps = {
   readonly pool: Pool;
@@ -20,11 +21,7 @@ type RestoreDeps = {
 /** Keeps the journal's segments small when a whole area is put back. */
 const ordersPerSegment = 1_000;
 
-export type RestoreRequest = {
-  readonly orderIds?: readonly string[];
-  readonly areaId?: string;
-  /** Month of creation. */
-  readonly month?: Date;
+export type RestoreRequest = RestoreSelection & {
   readonly by: string;
   /** How long a restored order is not archived again. */
   readonly keepDays: number;
@@ -35,7 +32,15 @@ export type RestoreRequest = {
 export type Restored = {
   readonly orderId: string;
   /** `restored` as it was; `there already` in the very version; `newer`: another version is there and stays. */
-  readonly outcome: 'restored' | 'there already' | 'newer' | 'not archived' | 'would be restored';
+  readonly outcome:
+    | 'restored'
+    | 'there already'
+    | 'newer'
+    | 'not archived'
+    | 'would be restored'
+    | 'of another table';
+  /** The table that it was archived from, if it is not one of the selected table's orders. */
+  readonly otherTable?: string;
 };
 
 /**
@@ -45,16 +50,24 @@ export type Restored = {
  */
 export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest): AsyncGenerator<Restored> {
   await requireCurrentDatabase(deps.journal);
-  const wanted = await wantedVersions(deps, request);
+  const wanted = await selectVersions(deps.pool, request);
   let marked = 0;
   for (const orderId of wanted.missing) yield { orderId, outcome: 'not archived' };
+  const taken = new Set(wanted.versions.map(({ orderId }) => orderId));
+  for (const [orderId, otherTable] of wanted.foreign)
+    if (!taken.has(orderId)) yield { orderId, outcome: 'of another table', otherTable };
   for await (const { version, item } of readVersions(deps.lake, wanted.versions)) {
     request.signal?.throwIfAborted();
     const { orderId } = version;
+    const otherTable = wanted.foreign.get(orderId);
     const [live] = (await deps.table.get([orderId])).items;
     if (live || request.dryRun) {
       const isSame = live !== undefined && itemHash(live) === version.hash;
-      yield { orderId, outcome: live ? (isSame ? 'there already' : 'newer') : 'would be restored' };
+      yield {
+        orderId,
+        outcome: live ? (isSame ? 'there already' : 'newer') : 'would be restored',
+        otherTable,
+      };
       continue;
     }
     await mark(deps, version, request);
@@ -63,35 +76,10 @@ export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest)
     const isOurs = put.outcome === 'put' || (put.found !== undefined && itemHash(put.found) === version.hash);
     if (isOurs) await markPut(deps, version);
     if (++marked % ordersPerSegment === 0) await publishJournal(deps.journal);
-    yield { orderId, outcome: isOurs ? 'restored' : 'newer' };
+    yield { orderId, outcome: isOurs ? 'restored' : 'newer', otherTable };
   }
   if (marked > 0) await publishJournal(deps.journal);
 }
-
-/** The newest archived version of each order asked for, whoever removed it: whether it is there, its table says. */
-const wantedVersions = async (
-  { pool }: RestoreDeps,
-  { orderIds, areaId, month }: RestoreRequest,
-): Promise<{ versions: ArchivedVersion[]; missing: string[] }> => {
-  const ids =
-    orderIds ??
-    (
-      await pool.query<{ id: string }>(
-        `SELECT DISTINCT r.ordem_id AS id FROM archive_receipts r JOIN archive_batches b USING (batch_id)
-         WHERE r.ordem_id IS NOT NULL AND ($1::text IS NULL OR b.area_id = $1) AND ($2::date IS NULL OR b.month = $2)
-         ORDER BY 1`,
-        [areaId ?? null, month?.toISOString().slice(0, 10) ?? null],
-      )
-    ).rows.map(({ id }) => id);
-  const versions: ArchivedVersion[] = [];
-  const missing: string[] = [];
-  for (const id of ids) {
-    const [newest] = await versionsOf(pool, id);
-    if (newest) versions.push(newest);
-    else missing.push(id);
-  }
-  return { versions, missing };
-};
 
 const markPut = async ({ pool, clock }: RestoreDeps, { orderId }: ArchivedVersion): Promise<void> => {
   await pool.query('UPDATE archive_restores SET put_at = $2 WHERE ordem_id = $1', [orderId, clock()]);

@@ -1,0 +1,124 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { CreateTableCommand, DynamoDBClient, PutItemCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
+import { type CommandRun, runCommand } from '../../../test/services/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { registerWith } from '../cli.ts';
+
+let database: TestDatabase;
+let standIn: OrdersStandIn;
+let client: DynamoDBClient;
+let folder: string;
+
+beforeEach(async () => {
+  database = await testDatabase();
+  folder = await mkdtemp(join(tmpdir(), 'lastro-restore-'));
+  standIn = await startOrdersTable();
+  client = new DynamoDBClient({
+    endpoint: standIn.url,
+    region: 'us-east-1',
+    credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
+  });
+});
+afterEach(async () => {
+  client.destroy();
+  await standIn.close();
+  await database.drop();
+  await rm(folder, { recursive: true, force: true });
+});
+
+const archive = (table: string, ...args: string[]): Promise<CommandRun> =>
+  runCommand(registerWith({ issuedReports: async () => [] }), ['archive', '--table', table, ...args], {
+    pool: database.pool,
+    env: { LASTRO_HOME: folder, AWS_ENDPOINT_URL_DYNAMODB: standIn.url },
+  });
+
+const createTable = async (TableName: string): Promise<void> => {
+  await client.send(
+    new CreateTableCommand({
+      TableName,
+      BillingMode: 'PAY_PER_REQUEST',
+      KeySchema: [{ AttributeName: 'ordem_id', KeyType: 'HASH' }],
+      AttributeDefinitions: [{ AttributeName: 'ordem_id', AttributeType: 'S' }],
+    }),
+  );
+};
+
+/** Writes orders, given as their versions by id, and archives them. */
+const archiveOrders = async (
+  table: string,
+  versions: Record<string, number>,
+  area = 'CRD01',
+): Promise<void> => {
+  for (const [id, version] of Object.entries(versions)) {
+    const Item = {
+      ordem_id: { S: id },
+      area_id: { S: area },
+      cliente_requisitante_id: { S: 'ana' },
+      data_criacao: { S: '2024-05-06T07:08:09.010Z' },
+      data_atualizacao: { S: '2024-05-07T00:00:00.000Z' },
+      status_ordem: { S: 'concluida' },
+      versao: { N: String(version) },
+    };
+    await client.send(new PutItemCommand({ TableName: table, Item }));
+  }
+  await archive(table, 'run');
+  expect(await versionsIn(table)).toEqual({});
+};
+
+const versionsIn = async (TableName: string): Promise<Record<string, number>> => {
+  const { Items = [] } = await client.send(new ScanCommand({ TableName }));
+  return Object.fromEntries(Items.map(({ ordem_id, versao }) => [ordem_id?.S, Number(versao?.N)]));
+};
+
+const archiveTwoTables = async (): Promise<void> => {
+  for (const table of ['first', 'second']) await createTable(table);
+  await archiveOrders('second', { b1: 1, both: 1 });
+  await archiveOrders('first', { a1: 1, both: 2 });
+};
+
+it("restores only a table's own orders and versions, and reports the others", async () => {
+  await archiveTwoTables();
+  await archiveOrders('second', { a1: 7 }, 'CRD02');
+  const { stdout, stderr } = await archive('second', 'restore', '--area', 'CRD01', '--json');
+  expect(await versionsIn('second')).toEqual({ b1: 1, both: 1 });
+  expect(JSON.parse(stdout)).toEqual({ restored: 2, 'of another table': 1 });
+  expect(stderr).toContain('1 order archived from table first was left out; --from-table first restores it');
+}, 60_000);
+
+it('restores the orders of all tables into a new table', async () => {
+  await archiveTwoTables();
+  await createTable('empty');
+  await archive('empty', 'restore', '--area', 'CRD01');
+  expect(await versionsIn('empty')).toEqual({ a1: 1, b1: 1, both: 2 });
+}, 60_000);
+
+it("restores another table's orders with --from-table", async () => {
+  await archiveTwoTables();
+  await expect(archive('second', 'restore', '--area', 'CRD01', '--from-table', 'frist')).rejects.toThrow(
+    'expected an archived table (first, second), found frist',
+  );
+  await archive('second', 'restore', '--area', 'CRD01', '--from-table', 'first');
+  expect(await versionsIn('second')).toEqual({ a1: 1, both: 2 });
+}, 60_000);
+
+it("restores another table's order by its id, with a warning", async () => {
+  await archiveTwoTables();
+  const { stderr } = await archive('second', 'restore', '--order', 'a1', '--order', 'both');
+  expect(await versionsIn('second')).toEqual({ a1: 1, both: 1 });
+  expect(stderr).toBe('a1: archived from table first, not from second\n');
+}, 60_000);
+
+it('restores the newest versions of a batch that a copy of the table took over, into either table', async () => {
+  for (const table of ['first', 'copy']) await createTable(table);
+  await archiveOrders('first', { o1: 1, o2: 1 });
+  await archiveOrders('first', { o2: 2 });
+  await archiveOrders('copy', { o1: 1 });
+  for (const table of ['first', 'copy']) {
+    await archive(table, 'restore', '--area', 'CRD01');
+    expect(await versionsIn(table)).toEqual({ o1: 1, o2: 2 });
+  }
+}, 60_000);

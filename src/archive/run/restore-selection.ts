@@ -1,0 +1,77 @@
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { type BatchTables, batchTables } from '../journal/batch-tables.ts';
+import { type ArchivedVersion, versionsOf } from '../journal/versions.ts';
+
+export type RestoreSelection = {
+  /** The DynamoDB table that is written to. */
+  readonly table: string;
+  /** Only orders archived from this table. Default: from `table` if it was ever archived, otherwise from any. */
+  readonly fromTable?: string;
+  readonly orderIds?: readonly string[];
+  readonly areaId?: string;
+  /** Month of creation. */
+  readonly month?: Date;
+};
+
+type Selected = {
+  readonly versions: ArchivedVersion[];
+  readonly missing: string[];
+  /** Orders that only another table had, with its name. They are in `versions` only if they were named by id. */
+  readonly foreign: Map<string, string>;
+};
+
+/** The newest archived version of each order asked for, whoever removed it: whether it is there, its table says. */
+export const selectVersions = async (db: Db, selection: RestoreSelection): Promise<Selected> => {
+  const { orderIds, fromTable, areaId, month } = selection;
+  const tables = await batchTables(db);
+  const source = sourceTable(tables, selection);
+  const isOwn = (version: ArchivedVersion): boolean => {
+    const { first, last } = tables.get(version.batchId) ?? {};
+    return source === undefined || first === source || last === source;
+  };
+  const isAsked = (version: ArchivedVersion): boolean =>
+    (areaId === undefined || version.areaId === areaId) &&
+    (month === undefined || version.month.getTime() === month.getTime());
+  const firstTable = (version: ArchivedVersion): string => tables.get(version.batchId)?.first ?? '';
+
+  const selected: Selected = { versions: [], missing: [], foreign: new Map() };
+  for (const id of orderIds ?? (await archivedIds(db, selection))) {
+    // A batch that was verified after `tables` was read is left to the next restore.
+    const versions = (await versionsOf(db, id)).filter(({ batchId }) => tables.has(batchId));
+    const asked = versions.filter(isAsked);
+    const [newest] = asked;
+    const own = asked.find(isOwn);
+    if (own) {
+      // A copy that took over one batch also inherits the later versions from the original table.
+      const latest = versions.find((each) => isOwn(each) || firstTable(each) === firstTable(own));
+      selected.versions.push(latest ?? own);
+    } else if (newest) {
+      selected.foreign.set(id, firstTable(newest));
+      if (orderIds && fromTable === undefined) selected.versions.push(newest);
+    } else selected.missing.push(id);
+  }
+  return selected;
+};
+
+/** The table whose orders are restored. Undefined for a new or renamed table, which takes those of any table. */
+const sourceTable = (
+  tables: ReadonlyMap<string, BatchTables>,
+  { table, fromTable }: RestoreSelection,
+): string | undefined => {
+  const archived = new Set([...tables.values()].flatMap(({ first, last }) => [first, last]));
+  if (fromTable === undefined) return archived.has(table) ? table : undefined;
+  if (archived.has(fromTable)) return fromTable;
+  const names = [...archived].sort().join(', ') || 'none yet';
+  throw new ExpectedError(`--from-table: expected an archived table (${names}), found ${fromTable}`);
+};
+
+const archivedIds = async (db: Db, { areaId, month }: RestoreSelection): Promise<string[]> => {
+  const { rows } = await db.query<{ id: string }>(
+    `SELECT DISTINCT r.ordem_id AS id FROM archive_receipts r JOIN archive_batches b USING (batch_id)
+     WHERE r.ordem_id IS NOT NULL AND ($1::text IS NULL OR b.area_id = $1) AND ($2::date IS NULL OR b.month = $2)
+     ORDER BY 1`,
+    [areaId ?? null, month?.toISOString().slice(0, 10) ?? null],
+  );
+  return rows.map(({ id }) => id);
+};
