@@ -176,9 +176,7 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--release', 'release the hold')
     .option('--dry-run', 'validate the options without changing anything')
     .option(...jsonOption)
-    .action(async (id, { reason, ...options }) =>
-      (await admin()).areaCommand(context, id, { ...options, hold: reason }),
-    );
+    .action(async (id, options) => (await admin()).holdCommand(context, id, options));
   archive
     .command('erase')
     .description('erase or anonymise a person in the archive (LGPD)')

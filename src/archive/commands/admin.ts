@@ -276,7 +276,7 @@ const areaChange = (options: AreaOptions): AreaChange => {
   };
 };
 
-/** `lastro archive area [ID]` and `lastro archive hold ID` */
+/** `lastro archive area [ID]` */
 export const areaCommand = (
   context: CliContext,
   areaId: string | undefined,
@@ -300,6 +300,21 @@ export const areaCommand = (
     );
     await writeOutput(context, options.json, areas, lines.join('\n') || 'No area-specific rules.');
   });
+
+/** `lastro archive hold ID`. Without `--reason` or `--release` it only shows the area's rules, and warns of that. */
+export const holdCommand = async (
+  context: CliContext,
+  areaId: string,
+  { reason, ...options }: Json & { reason?: string; release?: boolean; dryRun?: boolean },
+): Promise<void> => {
+  await areaCommand(context, areaId, { ...options, hold: reason });
+  if (reason !== undefined || options.release) return;
+  const areas = await listAreas(await context.postgres());
+  const state = areas.some((rules) => rules.areaId === areaId && rules.hold)
+    ? 'is under a legal hold; --release lifts it'
+    : 'has NO legal hold; --reason TEXT sets one';
+  await write(context.stderr, `warning: nothing was changed: ${areaId} ${state}\n`);
+};
 
 /** The key set for whoever checks receipts: `lastro archive keys > keys.json`. */
 export const keysCommand = (context: CliContext): Promise<void> =>
