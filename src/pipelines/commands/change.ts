@@ -7,29 +7,41 @@ import { startOf } from '../../shared/zones.ts';
 import { pipelineNamed } from '../definition/registry.ts';
 import { cadencesOf } from '../definition/windows.ts';
 import { backfillWindows } from '../due-windows.ts';
-import { goldTable } from '../gold/gold.ts';
-import { type PipelinePlan, planPipeline, snapshotDifference } from '../plan.ts';
+import { goldTable, isGoldStale } from '../gold/gold.ts';
+import { type PipelinePlan, snapshotDifference } from '../plan.ts';
 import { rollbackPipeline } from '../rollback.ts';
 import { runPipeline } from '../run.ts';
 import { doneRuns } from '../runs.ts';
 import type { Difference } from '../transform/difference.ts';
 import { silverTable } from '../transform/silver-tables.ts';
 import type { PipelineDeps } from '../types.ts';
-import { cadenceOption, chosen, requireDone, showRun, withDeps } from './run.ts';
+import { previewRun } from './dry-run.ts';
+import {
+  cadenceOption,
+  chosen,
+  layerOption,
+  type RunCommandOptions,
+  requireDone,
+  showRun,
+  withDeps,
+} from './run.ts';
 
-/** `lastro pipeline plan` */
+/** `lastro pipeline plan` and `lastro pipeline run --dry-run` */
 export const planCommand = (
   context: CliContext,
   names: string[],
-  options: { all?: boolean; cadence?: string; refill?: boolean; json?: boolean },
+  options: Omit<RunCommandOptions, 'parallel'>,
 ): Promise<void> =>
   withDeps(context, async (deps) => {
     const plans: (PipelinePlan | FailedPlan)[] = [];
-    const cadence = cadenceOption(options.cadence);
+    const [cadence, layer] = [cadenceOption(options.cadence), layerOption(options.layer)];
+    const staleGold = new Set<string>();
     const pipelines = chosen(deps, names, options.all === true || names.length === 0);
     for (const pipeline of pipelines) {
       try {
-        plans.push(await planPipeline(deps, pipeline, { cadence, refill: options.refill }));
+        if (layer === 'gold' && (await isGoldStale(deps.pool, deps.pipelines, pipeline)))
+          staleGold.add(pipeline.name);
+        plans.push(await previewRun(deps, pipeline, { ...options, cadence, layer }));
       } catch (error) {
         // A model that does not fit must not hide the plans of the others.
         if (pipelines.length === 1) throw error;
@@ -40,7 +52,9 @@ export const planCommand = (
       }
     }
     const shown = plans.map((plan) =>
-      'error' in plan ? `${plan.pipeline}\n  a run would fail: ${plan.error}` : showPlan(plan),
+      'error' in plan
+        ? `${plan.pipeline}\n  a run would fail: ${plan.error}`
+        : showPlan(plan, { isForced: options.rebuild === true, hasStaleGold: staleGold.has(plan.pipeline) }),
     );
     await writeOutput(context, options.json, plans, shown.join('\n'));
     if (plans.some((plan) => 'error' in plan)) process.exitCode = 1;
@@ -50,7 +64,10 @@ type FailedPlan = { readonly pipeline: string; readonly error: string };
 
 const shownWindows = 20;
 
-const showPlan = (plan: PipelinePlan): string => {
+const showPlan = (
+  plan: PipelinePlan,
+  { isForced, hasStaleGold }: { isForced: boolean; hasStaleGold: boolean },
+): string => {
   const { pipeline, windows, calls, expectedPages, cost, rebuild, goldChanged, changes } = plan;
   const lines = windows
     .slice(0, shownWindows)
@@ -62,9 +79,10 @@ const showPlan = (plan: PipelinePlan): string => {
   if (rebuild.length > 0) {
     const [first] = rebuild;
     lines.push(
-      `  silver model changed: ${rebuild.length} windows from ${first?.from} will be rebuilt from bronze, without calling the source`,
+      `  ${isForced ? '--rebuild' : 'silver model changed'}: ${rebuild.length} windows from ${first?.from} will be rebuilt from bronze, without calling the source`,
     );
   }
+  if (hasStaleGold) lines.push('  stale gold tables will be refreshed');
   if (goldChanged.length > 0) lines.push(`  gold SQL changed: ${goldChanged.join(', ')}`);
   for (const { table, difference } of changes) lines.push(`  ${table}: ${showDifference(difference)}`);
   for (const each of plan.engines) {

@@ -77,7 +77,7 @@ export const cadenceOption = (text: string | undefined): CadenceName | undefined
   throw new ExpectedError(`--cadence: expected ${cadenceNames.join(', ')}, found ${JSON.stringify(text)}`);
 };
 
-const layerOption = (text: string | undefined): 'silver' | 'gold' | undefined => {
+export const layerOption = (text: string | undefined): 'silver' | 'gold' | undefined => {
   if (text === undefined || text === 'silver' || text === 'gold') return text;
   throw new ExpectedError(`--layer: expected silver or gold, found ${JSON.stringify(text)}`);
 };
