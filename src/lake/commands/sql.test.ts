@@ -36,6 +36,38 @@ describe('lastro sql --output', () => {
     await sql('--output', file, `SELECT n * 10 AS n FROM '${file}'`);
     expect(await readFile(file, 'utf8')).toBe('n\n10\n20\n');
   });
+
+  it.each(['csv', 'ndjson', 'parquet'])('writes the first --max-rows rows to a .%s file', async (format) => {
+    const file = join(folder, `x.${format}`);
+    const query = 'SELECT range AS n FROM range(300000) ORDER BY n DESC; -- descending';
+    const { stderr } = await sql('--output', file, '--max-rows', '2', query);
+    expect(stderr).toMatch(/^2 rows, \d+ bytes written to .*, truncated; use --max-rows for more\n$/);
+    expect(await rows(`FROM '${file}'`)).toEqual([[299_999], [299_998]]);
+    expect((await sql('--output', file, '--max-rows', '1', 'SELECT 1 AS n')).stderr).not.toContain(
+      'truncated',
+    );
+  });
+
+  it('keeps nested types in a Parquet file with --max-rows', async () => {
+    const file = join(folder, 'x.parquet');
+    await sql('--output', file, '--max-rows', '1', 'SELECT [range] AS list FROM range(3)');
+    expect(await rows(`SELECT typeof(list) FROM '${file}'`)).toEqual([['BIGINT[]']]);
+  });
+
+  it('applies --max-rows to --format parquet', async () => {
+    const { stderr } = await sql('--format', 'parquet', '--max-rows', '2', 'FROM range(3)');
+    expect(stderr).toBe('(2 rows, truncated; use --max-rows for more)\n');
+  });
+
+  it('needs a query at a terminal', async () => {
+    const running = runCommand(
+      (program, context) =>
+        addSqlCommand(program, { ...context, stdin: Object.assign(context.stdin, { isTTY: true }) }),
+      ['sql', '--output', join(folder, 'x.csv')],
+      { pool: new Pool(), env: { LASTRO_HOME: join(folder, 'home') } },
+    );
+    await expect(running).rejects.toThrow('--output: expected a query');
+  });
 });
 
 const fixtures = fileURLToPath(new URL('../../../test/fixtures/files/', import.meta.url));

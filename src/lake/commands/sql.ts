@@ -10,11 +10,12 @@ import type { Config } from '../../platform/config.ts';
 import { produceOutputFile } from '../../platform/files/output-file.ts';
 import { addReaderOptions, type ReaderFlags, readerOptions } from '../../platform/files/reader-options.ts';
 import { readTextStream } from '../../platform/files/text-file.ts';
-import type { CopyTarget, LakeEngine, QueryOptions } from '../engines/engine.ts';
+import type { CopyTarget, QueryOptions } from '../engines/engine.ts';
 import type { Guard } from '../engines/guard.ts';
 import { guardForTerminal } from '../policies/personal-reads.ts';
 import { configuredPolicies } from '../policies/policies.ts';
 import { openCommandLake } from './dependencies.ts';
+import type { ExportDeps } from './sql-export.ts';
 import { type TextFormat, writers } from './sql-output.ts';
 
 type Options = ReaderFlags & {
@@ -46,7 +47,7 @@ export const addSqlCommand = (program: Command, context: CliContext): void => {
     .option('--timeout <seconds>', 'cancel the query after this time', positiveOption)
     .option(
       '--max-rows <n>',
-      'max rows to print (default: 1,000 in a table, all with --json and --csv)',
+      'max rows to print or write (default: 1,000 in a table, otherwise all)',
       integerOption(),
     );
   addReaderOptions(command)
@@ -82,6 +83,11 @@ const runSql = async (
   const format = json ? 'json' : csv ? 'csv' : (options.format ?? 'table');
   const target = options.output === undefined ? undefined : toTarget(options.output);
   const { signal, stdin, stdout, stderr } = context;
+  const isInteractive = query === undefined && 'isTTY' in stdin && stdin.isTTY;
+  if (isInteractive && target)
+    throw new ExpectedError(
+      '--output: expected a query as an argument or on standard input; the shell writes no files',
+    );
   await using commandLake = openCommandLake(context);
   try {
     const config = context.config();
@@ -101,34 +107,46 @@ const runSql = async (
       // The other engines have their own access control and audit log.
       guard: engineName === 'duckdb' ? await terminalGuard(context) : undefined,
     };
-    if (query === undefined && 'isTTY' in stdin && stdin.isTTY) {
+    if (isInteractive) {
       const { runShell } = await import('./sql-shell.ts');
       return await runShell(context, { engine, lake: commandLake.lake, format, limits });
     }
     const sql = query === undefined || query === '-' ? await readTextStream(stdin, 'standard input') : query;
+    const exporting = { engine, workFolder: reading.workFolder };
+    const exportLimits = { ...limits, maxRows: options.maxRows };
     if (target) {
-      const { rows, bytes } = await produceOutputFile(target.file, (file) =>
-        engine.copyTo(sql, { file, format: target.format }, limits),
+      const { exportQuery } = await loadExport();
+      const { rows, bytes, truncated } = await produceOutputFile(target.file, (file) =>
+        exportQuery(exporting, sql, { file, format: target.format }, exportLimits),
       );
-      await write(stderr, `${rows} rows, ${bytes} bytes written to ${options.output}\n`);
+      await write(
+        stderr,
+        `${rows} rows, ${bytes} bytes written to ${options.output}${truncation(truncated)}\n`,
+      );
     } else if (format === 'parquet') {
       if ('isTTY' in stdout && stdout.isTTY)
         throw new ExpectedError(
           '--format parquet cannot write to a terminal; redirect standard output or use --output',
         );
-      await copyParquet(context, engine, sql, limits);
+      await copyParquet(context, exporting, sql, exportLimits);
     } else {
       const maxRows = options.maxRows ?? (format === 'table' ? 1_000 : undefined);
       const batches = engine.query(sql, { ...limits, maxRows });
       const { rows, truncated } = await writers[format](batches, (text) => write(stdout, text));
-      const more = truncated ? `, truncated; use --max-rows for more` : '';
-      if (truncated || format === 'table')
-        await write(stderr, `(${rows} ${rows === 1 ? 'row' : 'rows'}${more})\n`);
+      if (truncated || format === 'table') await write(stderr, rowCount(rows, truncated));
     }
   } catch (error) {
     throw signal.aborted ? new ExpectedError('the query was interrupted', 1) : error;
   }
 };
+
+// Loaded on demand, because it loads DuckDB.
+const loadExport = () => import('./sql-export.ts');
+
+const truncation = (truncated: boolean): string => (truncated ? ', truncated; use --max-rows for more' : '');
+
+const rowCount = (rows: number, truncated: boolean): string =>
+  `(${rows} ${rows === 1 ? 'row' : 'rows'}${truncation(truncated)})\n`;
 
 const terminalGuard = async (context: CliContext): Promise<Guard> => {
   const policies = await configuredPolicies(context.config());
@@ -141,14 +159,16 @@ const terminalGuard = async (context: CliContext): Promise<Guard> => {
 /** Parquet has its index at the end, so the file is written whole and then copied to standard output. */
 const copyParquet = async (
   context: CliContext,
-  engine: LakeEngine,
+  deps: ExportDeps,
   sql: string,
   limits: QueryOptions,
 ): Promise<void> => {
-  await using folder = await mkdtempDisposable(join(await workFolder(context.config().LASTRO_HOME), 'sql-'));
+  await using folder = await mkdtempDisposable(join(await deps.workFolder(), 'sql-'));
   const file = join(folder.path, 'answer.parquet');
-  await engine.copyTo(sql, { file, format: 'parquet' }, limits);
+  const { exportQuery } = await loadExport();
+  const { rows, truncated } = await exportQuery(deps, sql, { file, format: 'parquet' }, limits);
   for await (const chunk of createReadStream(file)) await write(context.stdout, chunk as Buffer);
+  if (truncated) await write(context.stderr, rowCount(rows, truncated));
 };
 
 const toTarget = (file: string): CopyTarget => {

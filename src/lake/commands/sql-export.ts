@@ -1,0 +1,51 @@
+import { mkdtempDisposable, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { interruptOn } from '../../platform/duckdb/interrupt.ts';
+import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
+import type { Batch, CopyTarget, LakeEngine, QueryOptions } from '../engines/engine.ts';
+import { copyBatches } from '../engines/export-file.ts';
+
+export type ExportDeps = { readonly engine: LakeEngine; readonly workFolder: () => Promise<string> };
+
+type Exported = { readonly rows: number; readonly bytes: number; readonly truncated: boolean };
+
+/** Writes the result of a query to a file: all rows, or the first `maxRows`. */
+export const exportQuery = async (
+  deps: ExportDeps,
+  sql: string,
+  target: CopyTarget,
+  { maxRows, ...options }: QueryOptions,
+): Promise<Exported> => {
+  if (maxRows === undefined) return { ...(await deps.engine.copyTo(sql, target, options)), truncated: false };
+  if (target.format === 'parquet') return exportFirstParquetRows(deps, sql, target, { ...options, maxRows });
+  let truncated = false;
+  const batches = async function* (): AsyncGenerator<Batch> {
+    for await (const batch of deps.engine.query(sql, { ...options, maxRows })) {
+      truncated = batch.truncated;
+      yield batch;
+    }
+  };
+  const written = await copyBatches(batches(), target);
+  return { ...written, truncated };
+};
+
+/** Batches would turn nested columns into JSON text, so the engine exports all rows and the first ones are copied. */
+const exportFirstParquetRows = async (
+  { engine, workFolder }: ExportDeps,
+  sql: string,
+  { file }: CopyTarget,
+  { maxRows, ...options }: QueryOptions & { readonly maxRows: number },
+): Promise<Exported> => {
+  await using cleanup = new AsyncDisposableStack();
+  const folder = cleanup.use(await mkdtempDisposable(join(await workFolder(), 'sql-')));
+  const whole = join(folder.path, 'whole.parquet');
+  const { rows } = await engine.copyTo(sql, { file: whole, format: 'parquet' }, options);
+  const { connection } = cleanup.use(await openDuckDb({ temporaryParent: folder.path }));
+  if (options.signal) cleanup.defer(interruptOn(options.signal, connection));
+  await connection.run('SET preserve_insertion_order = true');
+  await connection.run(
+    `COPY (FROM read_parquet(${quoteText(whole)}, hive_partitioning = false) LIMIT ${maxRows})
+     TO ${quoteText(file)} (FORMAT parquet, COMPRESSION zstd, USE_TMP_FILE false)`,
+  );
+  return { rows: Math.min(rows, maxRows), bytes: (await stat(file)).size, truncated: rows > maxRows };
+};
