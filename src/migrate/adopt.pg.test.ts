@@ -1,10 +1,12 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { runCommand } from '../../test/services/command-line.ts';
 import { openMigrationFixture } from '../../test/services/sqlserver.ts';
 import { openDuckDb } from '../platform/duckdb/session.ts';
+import { register } from './cli.ts';
 
 let fixture: Awaited<ReturnType<typeof openMigrationFixture>>;
 let folder: string;
@@ -93,5 +95,33 @@ it("loads DMS's files and what has changed since, and the next run mends what th
   ]);
   await fixture.migrate('run', fixture.plan);
   expect(await names()).toEqual(['NULL', null, 'a, "b"']);
+  await fixture.migrate('validate', fixture.plan);
+});
+
+const accountCount = async (): Promise<number | null> =>
+  (await fixture.target.pool.query('TABLE pessoas.conta')).rowCount;
+
+it('refuses a location without files of any table, and changes nothing', async () => {
+  await expect(fixture.migrate('adopt', fixture.plan, '--dms', `${dms}/dbo`)).rejects.toThrow(
+    /has no files of any table.*dbo\/Conta\/LOAD00000001.csv/,
+  );
+  expect(await accountCount()).toBe(2);
+  expect(await fixture.migrate('status', 'pessoas')).toMatchObject({ state: 'proven' });
+});
+
+it('keeps the rows of a table without a full load, and names it', async () => {
+  const args = ['migrate', 'adopt', fixture.plan, '--dms', dms, '--dms-null', '\\N', '--json'];
+  await fixture.migrate('run', fixture.plan);
+  for (const file of ['LOAD00000001.parquet', '20261224-1134010000.parquet']) {
+    await rm(join(folder, 'dbo/Conta', file));
+    const { stdout, stderr } = await runCommand(register, args, {
+      pool: fixture.target.pool,
+      env: fixture.env,
+    });
+    expect(await accountCount()).toBe(2);
+    expect(stderr).toContain('No full load was found for dbo.Conta.');
+    expect(JSON.parse(stdout)).toEqual({ tables: 2, rows: 5 });
+  }
+  await fixture.migrate('run', fixture.plan);
   await fixture.migrate('validate', fixture.plan);
 });

@@ -1,4 +1,4 @@
-import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
+import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
@@ -19,7 +19,12 @@ export const adoptCommand = async (
   const request = await requestOf(context, folder);
   await withOpened(openMigration(context, options), async (deps) => {
     const adopt = async (files?: DmsFiles): Promise<void> => {
-      const adopted = await adoptRows(deps, request, files);
+      const { withoutLoad, ...adopted } = await adoptRows(deps, request, files);
+      if (withoutLoad.length > 0)
+        await write(
+          context.stderr,
+          `No full load was found for ${withoutLoad.join(', ')}. These tables were not emptied, and the next run copies what they lack.\n`,
+        );
       const text = `Adopted ${adopted.rows} rows of ${adopted.tables} tables. Next: lastro migrate run ${folder}, which compares them with the source`;
       await writeOutput(context, json, adopted, text);
     };

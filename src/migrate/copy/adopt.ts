@@ -1,6 +1,6 @@
 import { copyInto } from '../../platform/postgres/copy.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
-import { type DmsFiles, filesOf, rowsInFile } from '../dms/files.ts';
+import { type DmsFiles, listFiles, rowsInFile, type TableFiles } from '../dms/files.ts';
 import { quoted, quotedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { stageRest } from './copy-table.ts';
@@ -72,12 +72,16 @@ const applyChanges = async (
     DROP TABLE dms_changes`);
 };
 
-/** Fills a table from DMS's files, in place of what is there. */
-const loadFiles = async (target: Target, table: PlanTable, files: DmsFiles): Promise<void> => {
-  const { load, changes } = await filesOf(files, table);
+/** Fills a table from DMS's files. Only a full load replaces the rows that are there. */
+const loadFiles = async (
+  target: Target,
+  table: PlanTable,
+  files: DmsFiles,
+  { load, changes }: TableFiles,
+): Promise<void> => {
   await changeTarget(target, async (tx) => {
     const path = quotedPath(table.target);
-    await tx.query(`TRUNCATE ${path}`);
+    if (load.length > 0) await tx.query(`TRUNCATE ${path}`);
     for (const key of load)
       await copyInto(tx, `COPY ${path} (${targetColumns(table)}) FROM STDIN`, rowsInFile(files, key, table));
     // Without a key nothing says which row has changed; the next run reads such a table again.
@@ -85,17 +89,26 @@ const loadFiles = async (target: Target, table: PlanTable, files: DmsFiles): Pro
   });
 };
 
+type Adopted = {
+  readonly tables: number;
+  readonly rows: number;
+  /** Tables of the source for which DMS's files have no full load. */
+  readonly withoutLoad: readonly string[];
+};
+
 /**
  * Begins a migration with rows that another tool has moved: those in the target's tables, or in the files that AWS DMS
  * left. Whether they are the source's is for the next run, which replaces the ranges that differ, and for the proof.
  */
-export const adoptRows = (
+export const adoptRows = async (
   deps: MigrateDeps,
   request: MigrateRequest,
   files?: DmsFiles,
-): Promise<{ readonly tables: number; readonly rows: number }> =>
-  withMigrationLease(deps, request, async (held) => {
-    const { plan } = request;
+): Promise<Adopted> => {
+  const { plan } = request;
+  const found = files ? await listFiles(files, plan.tables) : new Map<string, TableFiles>();
+  const withoutLoad = [...found].flatMap(([source, { load }]) => (load.length === 0 ? source : []));
+  return withMigrationLease(deps, request, async (held) => {
     await requireNotSwitched(deps, plan.name);
     // Whoever has filled the tables has made them, too.
     for (const { path, sql } of request.files.before)
@@ -110,8 +123,10 @@ export const adoptRows = (
     }
     let rows = 0;
     for (const table of plan.tables) {
-      if (files) await loadFiles(held.target, table, files);
+      const keys = found.get(table.source);
+      if (files && keys) await loadFiles(held.target, table, files, keys);
       rows += await adoptTable(deps, held, table);
     }
-    return { tables: plan.tables.length, rows };
+    return { tables: plan.tables.length, rows, withoutLoad };
   });
+};

@@ -28,17 +28,33 @@ const checkNullMarker = (marker: string): void => {
 };
 
 /** The keys of a table's files: those of the full load, and those of changes in the order in which they happened. */
-export const filesOf = async (
-  { store }: DmsFiles,
-  { source }: PlanTable,
-): Promise<{ load: string[]; changes: string[] }> => {
+export type TableFiles = { readonly load: readonly string[]; readonly changes: readonly string[] };
+
+const prefixOf = ({ source }: PlanTable): string => `${source.replace('.', '/')}/`;
+
+const filesOf = async ({ store }: DmsFiles, table: PlanTable): Promise<TableFiles> => {
   const found: string[] = [];
-  for await (const { key } of store.list(`${source.replace('.', '/')}/`)) found.push(key);
+  for await (const { key } of store.list(prefixOf(table))) found.push(key);
   const named = (pattern: RegExp): string[] => found.filter((key) => pattern.test(key)).sort();
   return {
     load: named(/\/LOAD[\dA-F]+\.(csv|csv\.gz|parquet)$/i),
     changes: named(/\/\d{8}-\d+\.(csv|csv\.gz|parquet)$/i),
   };
+};
+
+/** The files of each table, by its name in the source. @throws ExpectedError if no table has any */
+export const listFiles = async (
+  files: DmsFiles,
+  tables: readonly PlanTable[],
+): Promise<Map<string, TableFiles>> => {
+  const found = new Map<string, TableFiles>();
+  for (const table of tables) found.set(table.source, await filesOf(files, table));
+  if (found.values().some(({ load, changes }) => load.length + changes.length > 0)) return found;
+  const [example] = tables.map(prefixOf);
+  throw new ExpectedError(
+    `--dms: ${files.store.url} has no files of any table of the plan. Expected files such as ${example}LOAD00000001.csv in it`,
+    1,
+  );
 };
 
 /** The lines of a CSV file, its columns' names first. */
