@@ -4,7 +4,9 @@ import { writeOutputFile } from '../../platform/files/output-file.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import { cutOver } from '../switch/cutover.ts';
 import { rollBack } from '../switch/rollback.ts';
+import { readMigration } from '../view.ts';
 import { openMigration } from './open.ts';
+import { requireWritable } from './out-file.ts';
 import { type RunOptions, requestOf, showConflict } from './run.ts';
 import { certificateText, withMismatchReport } from './validate.ts';
 
@@ -26,12 +28,18 @@ export const cutoverCommand = async (
   const seconds = Number(options.maxFreeze);
   if (!(seconds > 0)) throw new ExpectedError(`--max-freeze: expected seconds, found ${options.maxFreeze}`);
   const request = { ...(await requestOf(context, folder)), ...options, maxFreezeMs: seconds * 1_000 };
+  await requireWritable(options.out);
   await withOpened(openMigration(context, options), async (deps) => {
     const keys = await installationKeys(deps.config, deps.pool);
     const proven = await withMismatchReport(context, options, () =>
       showConflict(context, options, () => cutOver({ ...deps, keys }, request)),
     );
-    if (proven && options.out !== undefined) await writeOutputFile(options.out, `${proven.jws}\n`);
+    if (options.out !== undefined) {
+      // Nothing is signed after the switch, so the latest certificate is that of the cutover.
+      const jws = proven?.jws ?? (await readMigration(deps.pool, request.plan.name))?.certificate?.jws;
+      if (jws === undefined) throw new Error(`${request.plan.name} was switched without a certificate`);
+      await writeOutputFile(options.out, `${jws}\n`);
+    }
     const answer = proven ? { certificate: proven.certificate, jws: proven.jws } : { certificate: null };
     const text = proven
       ? certificateText(proven.certificate)

@@ -15,6 +15,7 @@ import type { Difference } from '../proof/differences.ts';
 import type { Mismatches } from '../proof/evidence.ts';
 import { UnequalError, validateMigration } from '../proof/validate.ts';
 import { openMigration } from './open.ts';
+import { requireWritable } from './out-file.ts';
 import { type RunOptions, requestOf } from './run.ts';
 
 const valueText = (value: string | null | undefined): string =>
@@ -86,6 +87,7 @@ export const validateCommand = async (
   options: RunOptions & { out?: string },
 ): Promise<void> => {
   const request = await requestOf(context, folder);
+  await requireWritable(options.out);
   await withOpened(openMigration(context, options), async (deps) => {
     const keys = await installationKeys(deps.config, deps.pool);
     const { certificate, jws } = await withMismatchReport(context, options, () =>

@@ -1,0 +1,14 @@
+import { produceOutputFile } from '../../platform/files/output-file.ts';
+
+/**
+ * Checks the path of `--out` before work that is long or cannot be undone. Nothing is written to it.
+ * @throws ExpectedError if it cannot be written
+ */
+export const requireWritable = async (path: string | undefined): Promise<void> => {
+  if (path === undefined) return;
+  // The path is checked before the content is produced, and a failure to produce it leaves the path untouched.
+  const checked = new Error('the path is writable');
+  await produceOutputFile(path, () => Promise.reject(checked)).catch((error: unknown) => {
+    if (error !== checked) throw error;
+  });
+};
