@@ -15,7 +15,14 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 const rights = async (...args: string[]) =>
-  JSON.parse((await runCommand(register, ['report', 'rights', ...args, '--json'], { pool: desk.db })).stdout);
+  JSON.parse(
+    (
+      await runCommand(register, ['report', 'rights', ...args, '--json'], {
+        pool: desk.db,
+        env: { LASTRO_HOME: desk.home },
+      })
+    ).stdout,
+  );
 
 it('`report rights` withdraws from the report routes only', async () => {
   const as = await desk.token('CRD02', 'orders:read reports:read');

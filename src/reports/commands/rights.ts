@@ -1,20 +1,11 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { readWithdrawals, type Withdrawal } from '../../platform/http/withdrawals.ts';
 import {
-  type Right,
-  readWithdrawals,
-  restoreRight,
-  type Withdrawal,
-  withdrawRight,
-} from '../../platform/http/withdrawals.ts';
-import { runOrigin } from '../../platform/jobs/runs.ts';
-
-type WithdrawOptions = Partial<Record<'subject' | Right['type'], string>> & {
-  reason: string;
-  json?: boolean;
-};
-
-const clock = (): Date => new Date();
+  restoreAsOperator,
+  type WithdrawOptions,
+  withdrawAsOperator,
+} from '../../platform/http/withdrawals-command.ts';
 
 /** These commands call the right to a customer's orders `client`, where `lastro access` says `document`. */
 const viewOf = ({ right, ...withdrawal }: Withdrawal) => ({
@@ -40,16 +31,10 @@ export const listRightsCommand = async (context: CliContext, { json }: { json?: 
 export const withdrawCommand = async (
   context: CliContext,
   clientId: string,
-  { subject, reason, json, ...options }: WithdrawOptions,
+  { json, ...options }: WithdrawOptions,
 ): Promise<void> => {
-  const [right = null, another] = (['scope', 'area', 'document'] as const).flatMap((type): Right[] => {
-    const value = type === 'document' ? options[type]?.replaceAll(/[./-]/g, '') : options[type];
-    return value === undefined ? [] : [{ type, value }];
-  });
-  if (another) throw new ExpectedError('expected one of --scope, --area and --document, found several');
-  const deps = { db: await context.postgres(), clock };
-  const given = { clientId, subject, right, reason, reportsOnly: true };
-  const view = viewOf(await withdrawRight(deps, runOrigin(context.env).startedBy, given));
+  const { withdrawal } = await withdrawAsOperator(context, { ...options, clientId, reportsOnly: true });
+  const view = viewOf(withdrawal);
   await writeOutput(context, json, view, lineOf(view));
 };
 
@@ -59,7 +44,7 @@ export const restoreCommand = async (
   id: string,
   { json }: { json?: boolean },
 ): Promise<void> => {
-  if (!(await restoreRight({ db: await context.postgres(), clock }, runOrigin(context.env).startedBy, id)))
+  if (!(await restoreAsOperator(context, id)))
     throw new ExpectedError(`${id} is not an active withdrawal; see \`lastro report rights list\``, 1);
   await writeOutput(context, json, { id }, `Lifted withdrawal ${id}.`);
 };
