@@ -4,15 +4,15 @@ import { titleKey } from '../../platform/files/tables/names.ts';
 import { type Cell, cellText } from '../../platform/files/tables/rows.ts';
 import { readTable } from '../../platform/files/tables/table.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { decimalText } from '../../shared/decimal.ts';
 import { typedDate } from '../../shared/written/date.ts';
 import { readDocument } from '../../shared/written/document.ts';
 import { readCents } from '../../shared/written/number.ts';
-import { roleId } from '../model/fields.ts';
-import { overlap } from '../model/members.ts';
 import type { Company, Path } from '../model/schema.ts';
 import { readRecords } from '../store/records.ts';
 import type { RawEntry } from './read.ts';
+import { matchTerms } from './terms.ts';
 
 /** The column titles of each field, as `titleKey` writes them. */
 const titles = {
@@ -61,7 +61,7 @@ export type Sheet = {
 
 /**
  * Reads a CSV or XLSX file with one row per representative and role. A row updates the stored entry with its CPF and
- * role; with `replace`, people who have no row are removed.
+ * role (see `matchTerms`); with `replace`, people and terms that have no row are removed.
  * @throws FileError
  */
 export const readSheet = async (
@@ -91,9 +91,10 @@ export const readSheet = async (
     db,
     companies.map(([key]) => ({ kind: 'companies', key })),
   );
+  const options = { name: source.name, today: dayInBrazil(new Date()), replace };
   return {
     entries: companies.map(([cnpj, own], index) =>
-      companyEntry(cnpj, own, stored[index]?.content as Company | undefined, replace),
+      companyEntry(cnpj, own, stored[index]?.content as Company | undefined, options),
     ),
     basedOn: Object.fromEntries(companies.map(([cnpj], index) => [cnpj, stored[index]?.version ?? 0])),
     ignoredColumns: header.filter((title, index) => title !== '' && !fields[index]),
@@ -104,34 +105,26 @@ const companyEntry = (
   cnpj: string,
   rows: readonly SheetRow[],
   stored: Company | undefined,
-  replace: boolean,
+  { replace, ...options }: { name: string; today: string; replace: boolean },
 ): RawEntry => {
-  const others = [...(stored?.people ?? [])];
-  const listed = rows.map(({ values: { cnpj: _cnpj, company: _company, ...given } }) => {
-    const isSame = ({ cpf, role }: (typeof others)[number]) =>
-      cpf === given.cpf && roleId(role) === roleId(String(given.role));
-    // A term that does not overlap the stored one is a further term.
-    const index = others.findIndex(
-      (entry) => isSame(entry) && overlap(entry, given as Parameters<typeof overlap>[1]),
-    );
+  const before = stored?.people ?? [];
+  const matched = matchTerms(before, rows, options);
+  const listed = rows.map((row) => {
+    const { cnpj: _cnpj, company: _company, ...given } = row.values;
     // An empty cell clears its field, and a field without a column stays.
-    const merged = { ...(index < 0 ? {} : others.splice(index, 1)[0]), ...given };
+    const merged = { ...matched.get(row), ...given };
     return Object.fromEntries(Object.entries(merged).filter(([, value]) => value !== undefined));
   });
-  const kept = others.filter((entry) => !replace || entry.cnpj !== undefined);
   const line = rows[0]?.line ?? 1;
   const name = rows.find(({ values }) => values.company)?.values.company ?? stored?.name;
   // Stored people keep their order, so that importing the same sheet again changes nothing.
-  const position = (entry: Record<string, unknown>): number => {
-    const found =
-      stored?.people?.findIndex(
-        (old) =>
-          old === entry ||
-          (old.cpf === entry.cpf && roleId(old.role) === roleId(String(entry.role)) && overlap(old, entry)),
-      ) ?? -1;
-    return found < 0 ? Number.MAX_SAFE_INTEGER : found;
-  };
-  const people = [...kept, ...listed].sort((one, other) => position(one) - position(other));
+  const updates = new Map(rows.map((row, index) => [matched.get(row), listed[index]]));
+  const people: Record<string, unknown>[] = [
+    ...before.flatMap<Record<string, unknown>>(
+      (entry) => updates.get(entry) ?? (replace && entry.cnpj === undefined ? [] : [entry]),
+    ),
+    ...listed.filter((_, index) => !matched.has(rows[index] as SheetRow)),
+  ];
   const lineOf = ([list, index]: Path): number =>
     (list === 'people' ? rows[listed.indexOf(people[Number(index)] ?? {})]?.line : undefined) ?? line;
   return { kind: 'companies', value: { ...stored, cnpj, name, people }, line, lineOf };

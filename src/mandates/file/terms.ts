@@ -1,0 +1,87 @@
+import { FileError } from '../../platform/files/file-error.ts';
+import { isLocalDate } from '../../shared/local-days.ts';
+import { roleId } from '../model/fields.ts';
+import { overlap } from '../model/members.ts';
+import type { Representative } from '../model/schema.ts';
+
+/** What identifies the term of a sheet's row. The values have not been validated. */
+export type TermRow = {
+  readonly line: number;
+  readonly values: { cpf?: unknown; role?: unknown; from?: unknown; until?: unknown };
+};
+
+type Term = Parameters<typeof overlap>[0];
+
+/**
+ * The stored entry that each row updates. A row that overlaps no term of its person and role has none: it adds a term.
+ * Of several terms, a row takes the one with its start or end date, else the one that the other rows leave, else the
+ * one in force.
+ * @throws FileError if that does not decide a row
+ */
+export const matchTerms = (
+  stored: readonly Representative[],
+  rows: readonly TermRow[],
+  { name, today }: { name: string; today: string },
+): Map<TermRow, Representative> => {
+  const matched = new Map<TermRow, Representative>();
+  const taken = new Set<Representative>();
+  // The schema refuses an unreadable date, with a better message.
+  const open = new Set(
+    rows.filter(({ values: { from, until } }) =>
+      [from, until].every((date) => date === undefined || isLocalDate(String(date))),
+    ),
+  );
+  const candidates = ({ values }: TermRow): Representative[] =>
+    stored.filter(
+      (entry) =>
+        entry.cpf === values.cpf &&
+        !taken.has(entry) &&
+        roleId(entry.role) === roleId(String(values.role)) &&
+        overlap(entry, values as Term),
+    );
+  /** Matches the first open row for which `choose` gives exactly one entry. */
+  const matchOne = (choose: (row: TermRow) => Representative[], among: readonly TermRow[]): boolean =>
+    among.some((row) => {
+      const [entry, another] = open.has(row) ? choose(row) : [];
+      if (!entry || another) return false;
+      matched.set(row, entry);
+      taken.add(entry);
+      return open.delete(row);
+    });
+  for (const own of Map.groupBy(open, ({ values }) => values.cpf).values()) {
+    const sameDate = (row: TermRow): Representative[] =>
+      candidates(row).filter(
+        ({ from, until }) => (from && from === row.values.from) || (until && until === row.values.until),
+      );
+    const uncontestedInForce = (row: TermRow): Representative[] =>
+      covers(row.values as Term, today)
+        ? inForce(candidates(row), today).filter((entry) =>
+            own.every((other) => other === row || !open.has(other) || !candidates(other).includes(entry)),
+          )
+        : [];
+    let found = true;
+    while (found) found = [sameDate, candidates, uncontestedInForce].some((choose) => matchOne(choose, own));
+  }
+  for (const row of open) {
+    const terms = candidates(row).map(({ from, until }) => `${from ?? 'no start'} to ${until ?? 'no end'}`);
+    if (terms.length > 1)
+      throw new FileError(
+        'ambiguous',
+        { name, line: row.line },
+        `the row matches ${terms.length} stored terms of this person in this role (${terms.join('; ')}). Give the dates of the term to update, or of a new term, in the columns "desde" and "até".`,
+      );
+  }
+  return matched;
+};
+
+const covers = (term: Term, day: string): boolean => overlap(term, { from: day, until: day });
+
+/** The terms that include the day, or else those that `afterTerm` extends to it. */
+const inForce = (entries: readonly Representative[], day: string): Representative[] => {
+  const regular = entries.filter((entry) => covers(entry, day));
+  return regular.length > 0
+    ? regular
+    : entries.filter(
+        ({ from, afterTerm, afterTermUntil }) => afterTerm && covers({ from, until: afterTermUntil }, day),
+      );
+};
