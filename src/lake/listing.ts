@@ -5,7 +5,7 @@ import { formatTableName } from './iceberg/catalog.ts';
 import { currentSnapshot } from './iceberg/metadata.ts';
 import type { Lake } from './iceberg/table.ts';
 import { findTable, listTables } from './iceberg/tables.ts';
-import { type Policies, policyOf, type TablePolicy } from './policies/policies.ts';
+import { type Policies, policyOf, protectionOf, type TablePolicy } from './policies/policies.ts';
 import { describeTable } from './table-description.ts';
 
 /** A table or view of the lake, for people who look for data. */
@@ -80,7 +80,7 @@ export const showTable = async (lake: Lake, policies: Policies, name: string) =>
       name: column,
       type,
       about,
-      shown: policy.personal[column] ?? ('clear' as const),
+      shown: protectionOf(policy, column) ?? ('clear' as const),
     })),
     versions: found.snapshots.toReversed().slice(0, 50),
   };

@@ -17,7 +17,7 @@ import type { Lake, Table } from './iceberg/table.ts';
 import { findTable, listTables } from './iceberg/tables.ts';
 import { grantedTables } from './policies/data-access.ts';
 import { recordPersonalRead } from './policies/personal-reads.ts';
-import { mayRead, type Policies, policyOf } from './policies/policies.ts';
+import { mayRead, type Policies, policyOf, protectionOf } from './policies/policies.ts';
 
 export type RestCatalogDeps = {
   readonly db: Pool;
@@ -185,9 +185,9 @@ const loadForReader = async (
       `You do not have access to every row and column of ${name}. Use POST /v1/sql to query the part that you can access, if any.`,
     );
   }
-  const { personal } = policyOf(deps.policies, name, table.metadata.properties);
+  const policy = policyOf(deps.policies, name, table.metadata.properties);
   const columns = currentSchema(table.metadata).fields.flatMap((field) =>
-    field.name in personal ? [field.name] : [],
+    protectionOf(policy, field.name) ? [field.name] : [],
   );
   if (columns.length > 0) {
     const read = {

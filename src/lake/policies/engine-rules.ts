@@ -1,10 +1,11 @@
+import { ExpectedError } from '../../platform/cli/errors.ts';
 import { maskRules } from '../../platform/duckdb/mask-sql.ts';
 import { textLiteral } from '../engines/trino-types.ts';
 import type { TableName } from '../iceberg/catalog.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import type { TableProperties } from '../iceberg/governance.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
-import { type Policies, personalColumns, policyOf } from './policies.ts';
+import { missingColumnsMessage, type Policies, personalColumns, policyOf } from './policies.ts';
 
 /** A table with its columns as they are now. */
 export type GovernedTable = {
@@ -30,6 +31,7 @@ export const trinoRules = (policies: Policies, tables: readonly GovernedTable[],
     ...tables.flatMap(({ name, schema, properties }) => {
       const policy = policyOf(policies, formatTableName(name), properties);
       if (policy.readers === 'admin') return [];
+      requirePersonalColumns(policies, name, schema);
       const personal = personalColumns(policy, schema, schema);
       const { area, onlyAreas } = policy;
       const filters = [
@@ -52,6 +54,12 @@ export const trinoRules = (policies: Policies, tables: readonly GovernedTable[],
     { privileges: [] },
   ],
 });
+
+/** @throws ExpectedError if a rule for the table would leave a personal column unprotected */
+const requirePersonalColumns = (policies: Policies, name: TableName, schema: Schema): void => {
+  const missing = missingColumnsMessage(policies, formatTableName(name), schema);
+  if (missing) throw new ExpectedError(missing);
+};
 
 /** Trino reads names in rules as regular expressions. */
 const exactly = (name: string): string => name.replace(/[.$]/g, '\\$&');
@@ -93,6 +101,7 @@ export const lakeFormationFilters = (
   tables.flatMap(({ name, schema, properties }) => {
     const policy = policyOf(policies, formatTableName(name), properties);
     if (policy.readers === 'admin') return [];
+    requirePersonalColumns(policies, name, schema);
     const { area, onlyAreas } = policy;
     const filter = (filterName: string, rows: object) => ({
       TableData: {

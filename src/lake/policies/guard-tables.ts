@@ -5,7 +5,14 @@ import { QueryError } from '../engines/engine.ts';
 import type { Guard, TableAccess, TableRead } from '../engines/guard.ts';
 import { duckType } from '../iceberg/schema/duckdb-types.ts';
 import type { Field } from '../iceberg/schema/schema.ts';
-import { mayRead, type Policies, personalColumns, policyOf, type TablePolicy } from './policies.ts';
+import {
+  mayRead,
+  missingColumnsMessage,
+  type Policies,
+  personalColumns,
+  policyOf,
+  type TablePolicy,
+} from './policies.ts';
 
 /** Who asks for data of the lake. */
 export type LakeReader = Pick<Principal, 'scopes' | 'areas'> & {
@@ -38,6 +45,8 @@ export const guardTables =
     const rows = rowsOf(read, policy, reader);
     const personal = personalColumns(policy, schema, current);
     const clear = reader.granted.has(table);
+    const missing = clear ? undefined : missingColumnsMessage(policies, table, current);
+    if (missing) throw new QueryError(missing);
     const seen = [...personal.keys()].filter((name) => columns === 'all' || columns.has(name.toLowerCase()));
     if (seen.length > 0) await record({ table, columns: seen, clear });
     const masked = clear ? [] : schema.fields;

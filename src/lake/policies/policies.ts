@@ -48,6 +48,8 @@ export type Policies = z.output<typeof policiesSchema> & {
    * patterns decide that.
    */
   readonly defaultReaders?: 'admin' | 'lake';
+  /** By table, the personal columns that it must have, because an operator's entry for that table names them. */
+  readonly requiredColumns?: ReadonlyMap<string, readonly string[]>;
 };
 
 const ownFile = fileURLToPath(new URL('./policies.json', import.meta.url));
@@ -59,12 +61,22 @@ const ownFile = fileURLToPath(new URL('./policies.json', import.meta.url));
 export const readPolicies = async (file: string = ownFile): Promise<Policies> => {
   try {
     const policies = policiesSchema.parse(JSON.parse(await readTextFile(file)));
-    return file === ownFile ? { ...policies, defaultReaders: 'admin' } : policies;
+    if (file === ownFile) return { ...policies, defaultReaders: 'admin' };
+    return { ...policies, requiredColumns: requiredColumnsOf(policies, await readPolicies()) };
   } catch (error) {
     const words = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
     throw new ExpectedError(`LAKE_POLICIES: invalid policies in ${file} (see docs/data.md): ${words}`);
   }
 };
+
+/** Columns that the built-in policies name are not misspelt, and a table of an older release may lack them. */
+const requiredColumnsOf = ({ tables }: Policies, builtIn: Policies): Map<string, string[]> =>
+  new Map(
+    Object.entries(tables).map(([table, { personal }]) => [
+      table,
+      Object.keys(personal).filter((column) => !protectionOf(entryOf(builtIn, table), column)),
+    ]),
+  );
 
 /** The policies that LAKE_POLICIES and LAKE_DEFAULT_READERS describe. @throws ExpectedError */
 export const configuredPolicies = async (
@@ -123,21 +135,44 @@ const entryOf = ({ tables }: Policies, table: string): TablePolicy => {
   return found;
 };
 
+/** How a column is protected, if it is personal. Names match without case, as in SQL; `hidden` wins over `masked`. */
+export const protectionOf = ({ personal }: TablePolicy, column: string): 'masked' | 'hidden' | undefined => {
+  const found = Object.entries(personal).flatMap(([name, shown]) =>
+    name.toLowerCase() === column.toLowerCase() ? [shown] : [],
+  );
+  return found.includes('hidden') ? 'hidden' : found[0];
+};
+
+/**
+ * The error message for a table that lacks personal columns of its own entry. The columns that were meant would be
+ * unprotected, so callers must refuse the table.
+ */
+export const missingColumnsMessage = (
+  { requiredColumns }: Policies,
+  table: string,
+  current: Schema,
+): string | undefined => {
+  const names = new Set(current.fields.map(({ name }) => name.toLowerCase()));
+  const missing = requiredColumns?.get(table)?.filter((column) => !names.has(column.toLowerCase())) ?? [];
+  if (missing.length === 0) return undefined;
+  return `expected ${table} to have the personal ${missing.length === 1 ? 'column' : 'columns'} ${missing.join(', ')}; correct "personal" in the table's entry in LAKE_POLICIES`;
+};
+
 /**
  * The columns of a schema, perhaps an older one, that are personal, with what is shown in their place. A column is known
  * by its id, whatever it was called then. What the table does not have any more is hidden: nobody said that it was harmless.
  */
 export const personalColumns = (
-  { personal }: TablePolicy,
+  policy: TablePolicy,
   schema: Schema,
   current: Schema,
 ): Map<string, 'masked' | 'hidden'> => {
   const names = new Map(current.fields.map(({ id, name }) => [id, name]));
-  const hasPolicy = Object.keys(personal).length > 0;
+  const hasPolicy = Object.keys(policy.personal).length > 0;
   return new Map(
     schema.fields.flatMap(({ id, name }) => {
       const now = names.get(id);
-      const shown = now === undefined ? (hasPolicy ? 'hidden' : undefined) : personal[now];
+      const shown = now === undefined ? (hasPolicy ? 'hidden' : undefined) : protectionOf(policy, now);
       return shown ? [[name, shown] as const] : [];
     }),
   );
