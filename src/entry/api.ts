@@ -68,7 +68,8 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
   app.addHook('onClose', () => decisions.close());
   const consorcio = openDatabase(config.CONSORCIO_URL ?? addressOf(parts.db));
   app.addHook('onClose', () => consorcio.close());
-  const jwks = async () => publicJwks(await loadSigningKeys(signingKeysFile(config)));
+  const jwks = async () =>
+    publicJwks(await loadSigningKeys({ ...signingKeysFile(config), createIfAbsent: false }));
   try {
     await sessionRoutes({ ...sessions, authenticate })(app);
     await orderRoutes({

@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -30,10 +30,11 @@ describe('the secrets of an installation', () => {
   it('are made once, and those of another home are refused', async () => {
     const made = await secretOf(machine('one'));
     expect(await secretOf(machine('one'))).toBe(made);
-    await expect(secretOf(machine('two'))).rejects.toThrow(`WEBHOOK_SECRET ${another}`);
+    const others = machine('two', await newSecrets());
+    await expect(secretOf(others)).rejects.toThrow(`WEBHOOK_SECRET ${another}`);
     expect(await secretOf(machine('two', { WEBHOOK_SECRET: made }))).toBe(made);
     await keysOf(machine('one'));
-    await expect(keysOf(machine('two'))).rejects.toThrow(`CERTIFICATE_KEYS ${another}`);
+    await expect(keysOf(others)).rejects.toThrow(`CERTIFICATE_KEYS ${another}`);
   });
 
   it('are those of one machine where two begin at once', async () => {
@@ -63,6 +64,43 @@ describe('the secrets of an installation', () => {
     await acceptSecret(changed, database.pool, 'WEBHOOK_SECRET', 'plantão');
     expect(await secretOf(changed)).toBe(WEBHOOK_SECRET);
     await expect(secretOf(old)).rejects.toThrow(another);
+  });
+});
+
+describe.each([
+  ['CERTIFICATE_KEYS', 'signing-keys.json'],
+  ['WEBHOOK_SECRET', 'webhook-secret'],
+  ['PERSON_ID_KEY', 'person-id-key'],
+  ['LINK_SECRET', 'link-secret'],
+] as const)('the lost file of %s', (name, file) => {
+  const path = (): string => join(folder, 'one', file);
+  const start = async (): Promise<string> =>
+    name === 'CERTIFICATE_KEYS'
+      ? (await keysOf(machine('one'))).kid
+      : installationSecret(machine('one'), database.pool, name);
+
+  it('is not generated again, and works once it is restored', async () => {
+    const first = await start();
+    const backup = await readFile(path());
+    await rm(path());
+    await expect(start()).rejects.toThrow(new RegExp(`${file} is missing.*Restore.*secrets accept ${name}`));
+    expect(await readdir(join(folder, 'one'))).toEqual([]);
+    await writeFile(path(), backup);
+    expect(await start()).toBe(first);
+  });
+
+  it('is replaced on request', async () => {
+    const first = await start();
+    await rm(path());
+    await acceptSecret(machine('one'), database.pool, name, 'plantão');
+    expect(await start()).not.toBe(first);
+  });
+
+  it('is not accepted when it is empty', async () => {
+    await start();
+    await writeFile(path(), '');
+    await expect(start()).rejects.toThrow(/restore/i);
+    await expect(acceptSecret(machine('one'), database.pool, name, 'plantão')).rejects.toThrow(/restore/i);
   });
 });
 

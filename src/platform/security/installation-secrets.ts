@@ -1,4 +1,5 @@
 import { hash, randomBytes } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { ExpectedError } from '../cli/errors.ts';
@@ -10,11 +11,19 @@ import { loadSigningKeys, newSigningKeys, type SigningKeys, signingKeysFile } fr
 
 const hexKey = (): string => randomBytes(32).toString('hex');
 
-/** The file in LASTRO_HOME of each secret, and how one is made. */
+/** The file in LASTRO_HOME of each secret, how one is made, and what replacing it costs. */
 const texts = {
-  WEBHOOK_SECRET: { file: 'webhook-secret', make: () => `whsec_${randomBytes(24).toString('base64')}` },
-  PERSON_ID_KEY: { file: 'person-id-key', make: hexKey },
-  LINK_SECRET: { file: 'link-secret', make: hexKey },
+  WEBHOOK_SECRET: {
+    file: 'webhook-secret',
+    make: () => `whsec_${randomBytes(24).toString('base64')}`,
+    loss: 'webhook receivers will need the new secret',
+  },
+  PERSON_ID_KEY: {
+    file: 'person-id-key',
+    make: hexKey,
+    loss: 'stored person ids will no longer match, and the existing journal will be unreadable',
+  },
+  LINK_SECRET: { file: 'link-secret', make: hexKey, loss: 'existing download links will stop working' },
 };
 
 type TextName = keyof typeof texts;
@@ -33,19 +42,42 @@ export const newSecrets = async (): Promise<Record<SecretName, string>> => ({
 
 type SecretSettings = Pick<Config, SecretName | 'LASTRO_HOME' | 'DATABASE_URL'>;
 
+/** Ask before reading the file: a process that registers a secret has already written it. */
+const isRegistered = async (db: Pool, name: SecretName): Promise<boolean> =>
+  (await db.query('SELECT FROM segredos_instalacao WHERE nome = $1 LIMIT 1', [name])).rowCount === 1;
+
+const lostFile = (name: SecretName, path: string, loss: string): ExpectedError =>
+  new ExpectedError(
+    `${path} is missing, but this installation has already used it. Restore the file from a backup, or set ${name} to its content. To start over with a new value, run \`lastro secrets accept ${name}\`: ${loss}.`,
+    1,
+  );
+
 /**
  * The setting, else the file in LASTRO_HOME. That is made where the database is embedded, in the same folder; beside a
- * DATABASE_URL there may be other machines, and each would make its own.
+ * DATABASE_URL there may be other machines, and each would make its own. The file of a `registered` secret is not made
+ * again.
  */
-const readText = async (config: SecretSettings, name: TextName): Promise<string> => {
-  const { file, make } = texts[name];
+const readText = async (
+  config: SecretSettings,
+  name: TextName,
+  { registered }: { registered: boolean },
+): Promise<string> => {
+  const { file, make, loss } = texts[name];
   const path = join(config.LASTRO_HOME, file);
-  const refuse = (): never => {
-    throw new ExpectedError(
-      `${name} is not set and ${path} does not exist. All processes that share a DATABASE_URL need the same value. For a new installation, generate the secrets with \`lastro secrets new\`.`,
-    );
+  const makeIfAllowed = (): string => {
+    if (existsSync(path) && readFileSync(path, 'utf8').trim() === '')
+      throw new ExpectedError(
+        `${path} is empty. Restore the file from a backup, or delete it if there is none.`,
+        1,
+      );
+    if (config.DATABASE_URL !== undefined)
+      throw new ExpectedError(
+        `${name} is not set and ${path} does not exist. All processes that share a DATABASE_URL need the same value. For a new installation, generate the secrets with \`lastro secrets new\`.`,
+      );
+    if (registered) throw lostFile(name, path, loss);
+    return make();
   };
-  return config[name] ?? (await homeSecret(path, config.DATABASE_URL === undefined ? make : refuse));
+  return config[name] ?? (await homeSecret(path, makeIfAllowed));
 };
 
 const fingerprint = (name: SecretName, secret: string): string =>
@@ -91,7 +123,7 @@ export const installationSecret = async (
   db: Pool,
   name: TextName,
 ): Promise<string> => {
-  const secret = await readText(config, name);
+  const secret = await readText(config, name, { registered: await isRegistered(db, name) });
   await check(db, name, [fingerprint(name, secret)]);
   return secret;
 };
@@ -101,12 +133,22 @@ export const installationSecret = async (
  * @throws ExpectedError as `installationSecret`, and as `loadSigningKeys`
  */
 export const installationKeys = async (config: SecretSettings, db: Pool): Promise<SigningKeys> => {
-  const keys = await loadSigningKeys(signingKeysFile(config));
+  const file = signingKeysFile(config);
+  if (file.createIfAbsent && (await isRegistered(db, 'CERTIFICATE_KEYS')) && !existsSync(file.path))
+    throw lostFile(
+      'CERTIFICATE_KEYS',
+      file.path,
+      'the new keys will not verify existing certificates and audit seals',
+    );
+  const keys = await loadSigningKeys(file);
   await check(db, 'CERTIFICATE_KEYS', fingerprintsOfKeys(keys));
   return keys;
 };
 
-/** Makes the secret that this process has the installation's. Processes that run go on with theirs until they end. */
+/**
+ * Makes the secret that this process has the installation's; with the embedded database, a missing file is generated.
+ * Processes that run go on with theirs until they end.
+ */
 export const acceptSecret = async (
   config: SecretSettings,
   db: Pool,
@@ -116,7 +158,7 @@ export const acceptSecret = async (
   const own =
     name === 'CERTIFICATE_KEYS'
       ? fingerprintsOfKeys(await loadSigningKeys(signingKeysFile(config)))
-      : [fingerprint(name, await readText(config, name))];
+      : [fingerprint(name, await readText(config, name, { registered: false }))];
   await transaction(db, async (tx) => {
     await tx.query('DELETE FROM segredos_instalacao WHERE nome = $1', [name]);
     await note(tx, name, own);

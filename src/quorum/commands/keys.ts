@@ -1,7 +1,10 @@
+import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import {
   loadSigningKeys,
   type PublicJwk,
@@ -19,8 +22,14 @@ export const addKeysCommand = (quorum: Command, context: CliContext): void => {
     .option('--json', 'print the public keys as a JWK Set, like /.well-known/jwks.json')
     .addHelpText('after', '\nExample:\n  lastro quorum keys list --json > jwks.json')
     .action(async ({ json }: { json?: boolean }) => {
-      const file = signingKeysFile(context.config());
-      const jwks = publicJwks(await loadSigningKeys(file));
+      const config = context.config();
+      const file = signingKeysFile(config);
+      // Only the database knows whether a missing file was lost or has never been generated.
+      const mayBeLost =
+        file.createIfAbsent && !existsSync(file.path) && existsSync(join(config.LASTRO_HOME, 'postgres'));
+      const jwks = publicJwks(
+        mayBeLost ? await installationKeys(config, await context.postgres()) : await loadSigningKeys(file),
+      );
       if (file.text === undefined) await warnOfMode(context, file.path);
       await writeOutput(context, json, jwks, jwks.keys.map(lineOf).join('\n'));
     });
