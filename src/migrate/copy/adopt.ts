@@ -1,8 +1,9 @@
+import { ExpectedError } from '../../platform/cli/errors.ts';
 import { copyInto } from '../../platform/postgres/copy.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { type DmsFiles, listFiles, rowsInFile, type TableFiles } from '../dms/files.ts';
 import { quoted, quotedPath } from '../plan/names.ts';
-import type { PlanTable } from '../plan/plan-file.ts';
+import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { stageRest } from './copy-table.ts';
 import {
   changeJournal,
@@ -13,6 +14,7 @@ import {
   withdrawProof,
 } from './journal.ts';
 import { targetColumns } from './key-position.ts';
+import { existingRelations, recordOwned, relationsOf } from './ownership.ts';
 import {
   type LeasedMigration,
   type MigrateDeps,
@@ -89,6 +91,16 @@ const loadFiles = async (
   });
 };
 
+/** Makes the plan's relations in the target the migration's own. @throws ExpectedError if a table is missing */
+const takeOwnership = (target: Target, plan: Plan): Promise<void> =>
+  changeTarget(target, async (tx) => {
+    const existing = await existingRelations(tx, relationsOf(plan));
+    const missing = plan.tables.map((table) => table.target).filter((name) => !existing.includes(name));
+    if (missing.length > 0)
+      throw new ExpectedError(`The target has no table ${missing.join(', ')}, so nothing was adopted`, 1);
+    await recordOwned(tx, plan.name, existing);
+  });
+
 type Adopted = {
   readonly tables: number;
   readonly rows: number;
@@ -110,9 +122,10 @@ export const adoptRows = async (
   const withoutLoad = [...found].flatMap(([source, { load }]) => (load.length === 0 ? source : []));
   return withMigrationLease(deps, request, async (held) => {
     await requireNotSwitched(deps, plan.name);
+    if (files) for (const { path, sql } of request.files.before) await applyFile(held.target, path, sql);
+    await takeOwnership(held.target, plan);
     // Whoever has filled the tables has made them, too.
-    for (const { path, sql } of request.files.before)
-      await (files ? applyFile : noteFile)(held.target, path, sql);
+    if (!files) for (const { path, sql } of request.files.before) await noteFile(held.target, path, sql);
     await changeJournal(held.journal, (tx) => withdrawProof(tx, plan.name, 'copying'));
     for (const table of plan.tables) {
       // Change tracking says nothing about these rows. If this is interrupted, the next run copies the rest.

@@ -47,7 +47,7 @@ export const changeJournal = <Result>(
     return work(tx);
   });
 
-/** Notes a migration where it is new, and the plan that it goes by. */
+/** Notes a migration where it is new, and the plan that it goes by. The target of a switched migration is final. */
 export const openJournal = async (
   journal: Journal,
   { plan, source, target }: { plan: Plan; source: string; target: string },
@@ -62,7 +62,8 @@ export const openJournal = async (
     );
     await tx.query(
       `INSERT INTO migrations (name, plan, source, target) VALUES ($1, $2, $3, $4)
-       ON CONFLICT (name) DO UPDATE SET plan = excluded.plan, source = excluded.source, target = excluded.target`,
+       ON CONFLICT (name) DO UPDATE SET plan = excluded.plan, source = excluded.source,
+         target = CASE migrations.state WHEN 'switched' THEN migrations.target ELSE excluded.target END`,
       [journal.migration, JSON.stringify(plan), source, target],
     );
     await tx.query(
@@ -171,6 +172,14 @@ export const readState = async (db: Db, migration: string): Promise<MigrationSta
     migration,
   ]);
   return rows[0]?.state;
+};
+
+/** The target that a migration last worked with. Undefined where there is no migration of the name. */
+export const readTargetName = async (db: Db, migration: string): Promise<string | undefined> => {
+  const { rows } = await db.query<{ target: string }>('SELECT target FROM migrations WHERE name = $1', [
+    migration,
+  ]);
+  return rows[0]?.target;
 };
 
 export type Stage = 'copy' | 'transform' | 'proof' | 'freeze';

@@ -76,20 +76,25 @@ export type LeasedMigration = {
   readonly target: Target;
 };
 
-/** Runs `work` under the migration's exclusive lease. @throws LeaseHeldError */
+/**
+ * Runs `work` under the migration's exclusive lease. `check` may refuse before the journal or the target is changed.
+ * @throws LeaseHeldError
+ */
 export const withMigrationLease = <Result>(
   deps: MigrateDeps,
   { plan, input, signal }: Omit<MigrateRequest, 'files'>,
   work: (held: LeasedMigration) => Promise<Result>,
+  check?: () => Promise<void>,
 ): Promise<Result> =>
   runUnderLease(
     { ...deps, signal },
     { kind: migrateKind, subject: plan.name, source: sourceName(deps.source), input },
     async (run) => {
+      await check?.();
       const { fence } = run;
       const journal = { pool: deps.pool, migration: plan.name, fence };
       await openJournal(journal, { plan, source: sourceName(deps.source), target: deps.targetName });
-      const target = await openTarget({ pool: deps.target, migration: plan.name, fence });
+      const target = await openTarget({ pool: deps.target, migration: plan.name, fence }, plan);
       return work({ run, journal, target });
     },
   );

@@ -15,6 +15,7 @@ import {
   targetColumns,
   targetCondition,
 } from './key-position.ts';
+import { ownedRelations, recordCreated, recordOwned } from './ownership.ts';
 
 // The target says itself what it has, in the transaction that brings it: no answer that is lost on the way, and no
 // process that dies, can make the journal and the target disagree.
@@ -34,13 +35,16 @@ const ownTables = `
   CREATE TABLE IF NOT EXISTS lastro_migrate.lifted (
     number bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     migration text REFERENCES lastro_migrate.migrations (name) ON DELETE CASCADE,
-    sql text NOT NULL);`;
+    sql text NOT NULL);
+  CREATE TABLE IF NOT EXISTS lastro_migrate.owned (
+    migration text PRIMARY KEY REFERENCES lastro_migrate.migrations (name) ON DELETE CASCADE,
+    relations text[] NOT NULL);`;
 
 const lost = (fence: Fence): FenceLostError =>
   new FenceLostError(fence, 'another run is writing to the target');
 
 /** Makes the target's own notes, and keeps out runs that this one has replaced. @throws FenceLostError */
-export const openTarget = async (target: Target): Promise<Target> => {
+export const openTarget = async (target: Target, plan: Plan): Promise<Target> => {
   const { pool, migration, fence } = target;
   await transaction(pool, async (tx) => {
     await tx.query(ownTables);
@@ -50,6 +54,8 @@ export const openTarget = async (target: Target): Promise<Target> => {
       [migration, String(fence.token)],
     );
     if (rowCount === 0) throw lost(fence);
+    // Starts the list, with the plan's relations if version 0.2 began the migration.
+    await recordOwned(tx, migration, await ownedRelations(tx, plan));
   });
   return target;
 };
@@ -252,7 +258,7 @@ export const applyFile = async (target: Target, path: string, sql: string): Prom
         `${path} was edited after it ran. Run \`lastro migrate rollback\` first, or restore the file and put the change into a new one`,
         1,
       );
-    await runFile(tx, path, sql);
+    await recordCreated(tx, target.migration, () => runFile(tx, path, sql));
     await noteFileIn(tx, target, path, sha256);
   });
 

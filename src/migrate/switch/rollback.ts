@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
-import { changeJournal, readState, setState } from '../copy/journal.ts';
+import { changeJournal, readState, readTargetName, setState } from '../copy/journal.ts';
+import { existingRelations, forgetDropped, ownedRelations, relationsOf } from '../copy/ownership.ts';
 import {
   type LeasedMigration,
   type MigrateDeps,
@@ -14,6 +15,7 @@ import { type Plan, schemasOf } from '../plan/plan-file.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import { withSqlServer } from '../sqlserver/connection.ts';
 import { planCollations } from '../tsql/collations.ts';
+import { foreignDependents } from './dependents.ts';
 import { runHook } from './hooks.ts';
 import { rollbackScript } from './script.ts';
 import type { WriteBack } from './write-back.ts';
@@ -24,8 +26,46 @@ export type RolledBack =
   /** The applications had worked with the target: statements that take its changes back to the source. */
   | WriteBack;
 
-/** Removes the plan's tables and views, and schemas that nothing else is in. */
-const removeTarget = async (tx: Tx, plan: Plan): Promise<string[]> => {
+/** @throws ExpectedError unless the target is the migration's, and what it has of the plan was created or adopted by it */
+const requireOwnTarget = async ({ pool, target, targetName }: MigrateDeps, plan: Plan): Promise<void> => {
+  const refusal = (reason: string): ExpectedError =>
+    new ExpectedError(`Nothing was rolled back. ${reason}`, 1);
+  const [state, recorded] = [await readState(pool, plan.name), await readTargetName(pool, plan.name)];
+  const owned = await ownedRelations(target, plan);
+  if (owned.length > 0 && state === undefined)
+    throw refusal(
+      `This installation has no migration ${plan.name}, so it cannot tell whether applications use the copy in ${targetName}`,
+    );
+  // The name alone does not decide: a server may have several.
+  const isElsewhere = state !== undefined && state !== 'rolled_back' && recorded !== targetName;
+  if (owned.length === 0 && (isElsewhere || state === 'switched'))
+    throw refusal(`${targetName} has no record of the migration ${plan.name}. It was copied to ${recorded}`);
+  if (state === 'switched') return;
+  // A view has no rows to lose, and one that was not translated may have been written in the target.
+  const candidates = relationsOf(owned.length > 0 ? { ...plan, views: [] } : plan);
+  const foreign = await existingRelations(
+    target,
+    candidates.filter((name) => !owned.includes(name)),
+  );
+  if (foreign.length > 0)
+    throw refusal(
+      `In ${targetName}, the migration ${plan.name} did not create or adopt ${foreign.join(', ')}. ` +
+        'Check the target. If it is the right one, drop them yourself or run `lastro migrate adopt` first',
+    );
+};
+
+/**
+ * Removes the plan's tables and views, and schemas that nothing else is in.
+ * @throws ExpectedError if objects outside the migration depend on them
+ */
+const removeTarget = async (tx: Tx, request: MigrateRequest): Promise<void> => {
+  const dependents = await foreignDependents(tx, request);
+  if (dependents.length > 0)
+    throw new ExpectedError(
+      `Nothing was removed. These objects depend on the copy and are not part of the plan. Drop them first:\n  ${dependents.join('\n  ')}`,
+      1,
+    );
+  const { plan } = request;
   const { name, tables, views, sequences } = plan;
   for (const { target } of views) await tx.query(`DROP VIEW IF EXISTS ${quotedPath(target)} CASCADE`);
   for (const { target } of tables) await tx.query(`DROP TABLE IF EXISTS ${quotedPath(target)} CASCADE`);
@@ -38,26 +78,26 @@ const removeTarget = async (tx: Tx, plan: Plan): Promise<string[]> => {
     [schemasOf(plan)],
   );
   for (const { schema } of rows) await tx.query(`DROP SCHEMA ${quoted(schema)}`);
-  return tables.map(({ target }) => target);
 };
 
 const undoCopy = async (
   deps: MigrateDeps,
   { journal, target }: LeasedMigration,
-  { plan }: MigrateRequest,
+  request: MigrateRequest,
 ): Promise<RolledBack> => {
-  const removed = await changeTarget(target, async (tx) => {
-    const tables = await removeTarget(tx, plan);
+  const { plan } = request;
+  await changeTarget(target, async (tx) => {
+    if ((await ownedRelations(tx, plan)).length > 0) await removeTarget(tx, request);
+    await forgetDropped(tx, plan);
     for (const notes of ['ranges', 'files', 'lifted'])
       await tx.query(`DELETE FROM lastro_migrate.${notes} WHERE migration = $1`, [plan.name]);
-    return tables;
   });
   await changeJournal(journal, async (tx) => {
     await tx.query('DELETE FROM migration_tables WHERE migration = $1', [plan.name]);
     await setState(tx, plan.name, 'rolled_back');
   });
   for await (const { key } of deps.store.list(stagingPrefix(plan.name))) await deps.store.remove(key);
-  return { removed };
+  return { removed: plan.tables.map((table) => table.target) };
 };
 
 /**
@@ -67,8 +107,9 @@ const undoCopy = async (
 export const rollBack = (
   deps: MigrateDeps,
   request: MigrateRequest & { readonly thaw?: string | undefined },
-): Promise<RolledBack> =>
-  withMigrationLease(deps, request, async (held) => {
+): Promise<RolledBack> => {
+  const check = (): Promise<void> => requireOwnTarget(deps, request.plan);
+  const work = async (held: LeasedMigration): Promise<RolledBack> => {
     const state = await readState(deps.pool, request.plan.name);
     if (state === 'switched')
       return rollbackScript(deps, request.plan, await withSqlServer(deps.source, held.run.signal, readModel));
@@ -81,4 +122,6 @@ export const rollBack = (
       await runHook('The --thaw command', request.thaw);
     }
     return undoCopy(deps, held, request);
-  });
+  };
+  return withMigrationLease(deps, request, work, check);
+};

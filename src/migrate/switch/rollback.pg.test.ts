@@ -1,0 +1,133 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { openCrashFixture, runAndDie } from '../../../test/crash/migration.ts';
+import { withCutover } from '../../../test/services/cutover.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type StandInFixture, withMigration } from '../../../test/services/sqlserver.ts';
+import { readPlanFiles } from '../plan/plan-folder.ts';
+import { readMigration } from '../view.ts';
+import { rollBack } from './rollback.ts';
+
+const source = `
+CREATE SEQUENCE dbo.Numero START WITH 10;
+CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Nome varchar(9) NULL);
+CREATE TABLE dbo.Vazia (Id int PRIMARY KEY, Conta int NULL REFERENCES dbo.Conta);
+INSERT INTO dbo.Conta VALUES (1, 'Ana');
+GO
+CREATE VIEW dbo.vConta AS SELECT Id FROM dbo.Conta`;
+
+const withPlan = (work: (fixture: StandInFixture) => Promise<void>): Promise<void> =>
+  withMigration(source, async (fixture) => {
+    await fixture.migrate('plan', '--into', fixture.plan, '--name', 'p');
+    await work(fixture);
+  });
+
+/** Creates and fills the plan's tables as another tool would. */
+const loadByHand = async (plan: string, { pool }: TestDatabase): Promise<void> => {
+  for (const { sql } of (await readPlanFiles(plan)).before) await pool.query(sql);
+  await pool.query("INSERT INTO p.conta VALUES (1, 'Ana')");
+};
+
+const exists = async ({ pool }: TestDatabase, relation: string): Promise<boolean> =>
+  (await pool.query('SELECT WHERE to_regclass($1) IS NOT NULL', [relation])).rowCount === 1;
+
+describe('tables that the migration did not create', () => {
+  it('are kept until they are adopted', () =>
+    withPlan(async ({ migrate, plan, target }) => {
+      await loadByHand(plan, target);
+      await expect(migrate('rollback', plan)).rejects.toThrow(/did not create or adopt p.conta, p.vazia/);
+      expect(await readMigration(target.pool, 'p')).toBeUndefined();
+      await expect(migrate('run', plan)).rejects.toThrow('already exists');
+      await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt');
+      await migrate('adopt', plan);
+      await migrate('rollback', plan);
+      expect(await exists(target, 'p.conta')).toBe(false);
+    }));
+
+  it('are not claimed by an adopt that came before them, or by an earlier copy', () =>
+    withPlan(async ({ migrate, plan, target }) => {
+      await expect(migrate('adopt', plan)).rejects.toThrow('The target has no table p.conta, p.vazia');
+      await migrate('run', plan);
+      await migrate('rollback', plan);
+      await loadByHand(plan, target);
+      await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt');
+    }));
+
+  it('are kept if they were added to the plan later', () =>
+    withPlan(async ({ migrate, plan, target, review }) => {
+      await migrate('run', plan);
+      await target.pool.query('CREATE TABLE p.outra (id int)');
+      await review(({ tables }) =>
+        tables.push(...tables.slice(0, 1).map((each) => ({ ...each, source: 'dbo.O', target: 'p.outra' }))),
+      );
+      await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt p.outra.');
+    }));
+
+  it('are kept in a wrong target, and so is the journal', () =>
+    withCutover(source, async ({ migrate, plan, target, cutover }) => {
+      const other = await testDatabase();
+      try {
+        const before = await readMigration(target.pool, 'p');
+        const rollback = (): Promise<unknown> => migrate('rollback', plan, '--target', other.url);
+        await expect(rollback()).rejects.toThrow("It was copied to Lastro's own database");
+        await loadByHand(plan, other);
+        await expect(rollback()).rejects.toThrow('has no record of the migration p');
+        expect(await readMigration(target.pool, 'p')).toEqual(before);
+        expect(await exists(other, 'lastro_migrate.migrations')).toBe(false);
+        await cutover();
+        await expect(migrate('run', plan, '--target', other.url)).rejects.toThrow('was switched over');
+        await expect(rollback()).rejects.toThrow("It was copied to Lastro's own database");
+      } finally {
+        await other.drop();
+      }
+    }));
+});
+
+describe('the copy', () => {
+  it.each(['this release', 'version 0.2'])('of %s is removed with the views of its plan, twice', (release) =>
+    withPlan(async ({ migrate, plan, target }) => {
+      await mkdir(join(plan, 'transform'), { recursive: true });
+      await writeFile(join(plan, 'transform/10-ids.sql'), 'CREATE OR REPLACE VIEW ids AS TABLE vconta');
+      await migrate('run', plan);
+      if (release === 'version 0.2') await target.pool.query('DROP TABLE IF EXISTS lastro_migrate.owned');
+      for (let times = 0; times < 2; times++)
+        expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.vazia'] });
+      expect((await target.pool.query("SELECT FROM pg_namespace WHERE nspname = 'p'")).rowCount).toBe(0);
+    }),
+  );
+
+  it('is removed after a run was killed', async () => {
+    const fixture = await openCrashFixture({ rows: 30 });
+    try {
+      expect(await runAndDie(fixture, 1)).toBe(true);
+      await rollBack(fixture.deps, fixture.request);
+      expect(await exists(fixture.target, 'vendas.cota')).toBe(false);
+    } finally {
+      await fixture.close();
+    }
+  });
+
+  it('is kept if this installation does not know the migration', () =>
+    withPlan(async ({ migrate, plan, target }) => {
+      await migrate('run', plan);
+      await target.pool.query('TRUNCATE migrations CASCADE');
+      await expect(migrate('rollback', plan)).rejects.toThrow('This installation has no migration p');
+    }));
+
+  it('is kept while objects outside the plan depend on it', () =>
+    withPlan(async ({ migrate, plan, target }) => {
+      await migrate('run', plan);
+      await target.pool.query(`
+        CREATE VIEW public.relatorio AS TABLE p.vconta;
+        CREATE TABLE public.nota (conta int CONSTRAINT fk REFERENCES p.conta, numero bigint DEFAULT nextval('p.numero'));
+        CREATE FUNCTION public.contas() RETURNS SETOF p.conta LANGUAGE sql AS 'TABLE p.conta'`);
+      await expect(migrate('rollback', plan)).rejects.toThrow(
+        /constraint fk on table nota.*column numero of table nota.*function contas\(\).*view relatorio/s,
+      );
+      await target.pool.query(
+        'DROP VIEW public.relatorio; DROP TABLE public.nota; DROP FUNCTION public.contas',
+      );
+      await migrate('rollback', plan);
+    }));
+});
