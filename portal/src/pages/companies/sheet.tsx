@@ -35,6 +35,7 @@ const columns: Names = {
 };
 
 const fileErrors: Names = {
+  ambiguous: 'A pessoa tem mais de um mandato neste cargo. Informe as colunas Desde e Até.',
   company: 'Uma empresa nova precisa do nome, na coluna Empresa.',
   header: 'A planilha precisa das colunas CNPJ, CPF, Nome e Cargo, cada uma só uma vez.',
   'too-large': 'A planilha é grande demais. Importe até 100 empresas de cada vez.',
