@@ -54,7 +54,12 @@ export const rollbackCommand = async (
   folder: string,
   options: RunOptions & { thaw?: string; out?: string },
 ): Promise<void> => {
-  const request = { ...(await requestOf(context, folder)), thaw: options.thaw };
+  const request = {
+    ...(await requestOf(context, folder)),
+    thaw: options.thaw,
+    scriptOnly: options.out !== undefined,
+  };
+  await requireWritable(options.out);
   await withOpened(openMigration(context, options), async (deps) => {
     const done = await rollBack(deps, request);
     if ('removed' in done)

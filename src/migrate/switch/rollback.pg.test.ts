@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openCrashFixture, runAndDie } from '../../../test/crash/migration.ts';
@@ -131,3 +131,13 @@ describe('the copy', () => {
       await migrate('rollback', plan);
     }));
 });
+
+it('removes nothing if --out is given before the cutover', () =>
+  withCutover(source, async ({ migrate, plan, target }) => {
+    await expect(migrate('rollback', plan, '--out', join(plan, 'changes.sql'))).rejects.toMatchObject({
+      exitCode: 1,
+      message: expect.stringContaining('was not switched by `cutover`'),
+    });
+    expect((await target.pool.query('TABLE p.conta')).rowCount).toBe(1);
+    expect(await readdir(plan)).not.toContain('changes.sql');
+  }));

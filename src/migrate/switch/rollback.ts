@@ -26,6 +26,21 @@ export type RolledBack =
   /** The applications had worked with the target: statements that take its changes back to the source. */
   | WriteBack;
 
+type RollbackRequest = MigrateRequest & {
+  readonly thaw?: string | undefined;
+  /** The caller wants the target's changes, so the copy must not be removed. */
+  readonly scriptOnly?: boolean;
+};
+
+const requireSwitched = async ({ pool }: MigrateDeps, { name }: Plan): Promise<void> => {
+  if ((await readState(pool, name)) !== 'switched')
+    throw new ExpectedError(
+      `--out: ${name} was not switched by \`cutover\`, so no script was written and nothing was removed. ` +
+        'Without --out, rollback removes the copy, including any rows that applications wrote to it',
+      1,
+    );
+};
+
 /** @throws ExpectedError unless the target is the migration's, and what it has of the plan was created or adopted by it */
 const requireOwnTarget = async ({ pool, target, targetName }: MigrateDeps, plan: Plan): Promise<void> => {
   const refusal = (reason: string): ExpectedError =>
@@ -104,11 +119,11 @@ const undoCopy = async (
  * The way back. Before the switch: the target loses what was copied, and a source that a lost cutover left frozen is
  * thawed. After it: nothing is changed; what the target has taken since is answered as T-SQL for the source.
  */
-export const rollBack = (
-  deps: MigrateDeps,
-  request: MigrateRequest & { readonly thaw?: string | undefined },
-): Promise<RolledBack> => {
-  const check = (): Promise<void> => requireOwnTarget(deps, request.plan);
+export const rollBack = (deps: MigrateDeps, request: RollbackRequest): Promise<RolledBack> => {
+  const check = async (): Promise<void> => {
+    if (request.scriptOnly) await requireSwitched(deps, request.plan);
+    await requireOwnTarget(deps, request.plan);
+  };
   const work = async (held: LeasedMigration): Promise<RolledBack> => {
     const state = await readState(deps.pool, request.plan.name);
     if (state === 'switched')
