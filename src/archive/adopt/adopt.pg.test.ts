@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   CreateTableCommand,
+  DescribeTableCommand,
   DynamoDBClient,
   PutItemCommand,
   type PutItemCommandInput,
   ScanCommand,
 } from '@aws-sdk/client-dynamodb';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
@@ -55,6 +56,8 @@ beforeAll(async () => {
       AttributeDefinitions: ['pk', 'sk'].map((AttributeName) => ({ AttributeName, AttributeType: 'S' })),
     }),
   );
+  const describeTable = new DescribeTableCommand({ TableName: 'pedidos' });
+  await vi.waitUntil(async () => (await client.send(describeTable)).Table?.TableStatus === 'ACTIVE', 30_000);
   const items = [
     ...Array.from({ length: 9 }, (_, id) => order(id)),
     order(9, { status: { S: 'PENDING' } }),

@@ -1,7 +1,13 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CreateTableCommand, DynamoDBClient, PutItemCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
+import {
+  CreateTableCommand,
+  DescribeTableCommand,
+  DynamoDBClient,
+  PutItemCommand,
+  ScanCommand,
+} from '@aws-sdk/client-dynamodb';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
 import { type CommandRun, runCommand } from '../../../test/services/command-line.ts';
@@ -45,6 +51,8 @@ const createTable = async (TableName: string): Promise<void> => {
       AttributeDefinitions: [{ AttributeName: 'ordem_id', AttributeType: 'S' }],
     }),
   );
+  const status = async () => (await client.send(new DescribeTableCommand({ TableName }))).Table?.TableStatus;
+  await expect.poll(status, { timeout: 30_000 }).toBe('ACTIVE');
 };
 
 /** Writes orders, given as their versions by id, and archives them. */
