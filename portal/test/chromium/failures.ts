@@ -12,6 +12,27 @@ export const failureTests = (): void => {
     await button('Mostrar 1 nova ordem').waitFor();
   });
 
+  it('fits dead jobs and long alert texts on a phone', async () => {
+    const alert = {
+      id: 'alr_1',
+      severity: 'critical',
+      summary: `lastro_${'partner_'.repeat(8)}failures`,
+      description: `https://poderes.example/${'empresas/'.repeat(12)}`,
+      labels: {},
+      since: new Date().toISOString(),
+      acknowledged: null,
+    };
+    const queue = { queue: 'delivery', waiting: 123_456, deferred: 0, active: 0, dead: 12_345 };
+    const operations = { at: alert.since, onCall: [], partners: [], sources: [] };
+    await page.route('**/v1/operations', (route) =>
+      route.fulfill({ json: { ...operations, alerts: [alert], queues: [queue] } }),
+    );
+    await as('Renata Prado', '/operacao');
+    await button(/^Reenviar 12\.345 paradas/).waitFor();
+    expect(await overhangOnPhone()).toBe(0);
+    await page.unroute('**/v1/operations');
+  });
+
   it('has room for a name of any length', async () => {
     const name = `Companhia${'Interestadual'.repeat(12)} de Participações`;
     const { orderKey } = await desk.decide(orderOf('joint'));

@@ -64,7 +64,7 @@ const Standing = ({ operation }: { operation: Operation }) => {
         aside={<small>outras {count(queues.length - pending.length)} em dia</small>}
       >
         <Table
-          className="named"
+          className="named queues"
           items={pending}
           keyOf={({ queue }) => queue}
           empty="Nenhuma fila espera nada."
@@ -86,7 +86,7 @@ const partnerColumns: readonly Column<Operation['partners'][number]>[] = [
   { name: 'Falhas', className: 'number wide-only', of: ({ failureRate }) => percent(failureRate) },
   {
     name: 'Ordens à espera',
-    className: 'number',
+    className: 'number orders-waiting',
     of: ({ ordersWaiting: many }) => (many > 0 ? <strong>{count(many)}</strong> : '–'),
   },
 ];
@@ -103,7 +103,7 @@ const queueColumns: readonly Column<Operation['queues'][number]>[] = [
   {
     name: 'O que fazer',
     head: <span className="hidden">O que fazer</span>,
-    className: 'number',
+    className: 'number redrive',
     of: ({ queue, dead }) => dead > 0 && <Redrive queue={queue} dead={dead} />,
   },
 ];
@@ -123,7 +123,7 @@ const Redrive = ({ queue, dead }: { queue: string; dead: number }) => {
       onClick={() => void send.run()}
       aria-label={`Reenviar ${counted(dead, 'parada', 'paradas')} de ${queueName(queue)}`}
     >
-      {send.problem ? problemWords(send.problem).title : `Reenviar ${count(dead)}`}
+      {send.problem ? problemWords(send.problem).title : 'Reenviar'}
     </Button>
   );
 };
