@@ -32,14 +32,14 @@ export type ApplyOptions<Preview> = {
   reason?: string | undefined;
   /** The path of the document that supports the change. */
   document?: string | undefined;
-  /** The folder that paths of documents in the entries start from. */
+  /** Base folder for relative document paths in the entries. */
   folder: string;
   /** False if a partner system defines the powers and platforms, so that their keys cannot be checked. */
   checksKeys: boolean;
   dryRun?: boolean | undefined;
   /** Reads the staged records, in the table `staged`, before anything is stored. */
   preview?: (db: Db) => Promise<Preview>;
-  /** Runs under the writers' lock, and may refuse by throwing. */
+  /** Hook that runs under the mandates write lock. It can abort the commit by throwing. */
   beforeCommit?: (tx: Tx) => Promise<void>;
   signal?: AbortSignal;
 };

@@ -22,7 +22,8 @@ const clauses = (
   .filter(({ right }) => right)
   .map((clause, n) => ({ ...clause, n, case: asOfToday(clause.case) }));
 
-// A powers service that knows each clause as a company. Stored mandates take precedence, and serve the other five.
+// Mock powers service that serves each clause as a company. Stored mandates take precedence, and replace the
+// other five partners.
 const answers = new Map(
   clauses.map(({ n, case: input }) => [cnpjNumber(200 + n), asPowersResponse(input, cnpjNumber(200 + n))]),
 );
@@ -66,7 +67,8 @@ describe.each([
   it.concurrent.for(clauses)('$id', async ({ n, right, case: input }, { expect }) => {
     const cnpj = cnpjNumber(base + n);
     const isDeclared = way === 'declared signing';
-    // These two have used R$ 290.000 of the month. Only a request can declare that; otherwise orders must use it.
+    // Two clauses assume R$ 290.000 already used this month. Only a request can declare usage, so the other
+    // modes place orders to consume it.
     if (!isDeclared && JSON.stringify(input).includes('"usedCents":29000000'))
       for (const amountCents of [10_000_000, 10_000_000, 9_000_000])
         expect((await desk.orderFor(cnpj, { amountCents })).verdict).toBe('quorum');
@@ -95,7 +97,10 @@ const pairs = ['ana + bia', 'ana + caio', 'bia + caio'];
 const withAttorney = each.flatMap((name) => [`${name} + duda`, `${name} + enzo`]);
 const withPresident = each.map((name) => `${name} + pres`);
 
-/** The people and values are the template's examples. The order is of R$ 600.000,00 unless it says otherwise. */
+/**
+ * People and values come from each template's example. The order amount is R$ 600.000,00 unless `order`
+ * overrides it.
+ */
 const templates: Record<
   string,
   { people: object[]; with?: object; order?: object; signers: string[]; fact?: string }
@@ -273,7 +278,8 @@ describe('contract version 2 in stored mandates', () => {
     ],
   ])('limits per %s from its first instant', async (per, n, start) => {
     const cnpj = await store(n, { people: [{ ...ana, limits: [{ per, upTo: '150000.00' }] }] });
-    // If the new record reached the order after its use was moved back, the order would be charged again for today.
+    // Process the mandate change now. If it reached the order after its usage was backdated, the order would
+    // be charged again for today.
     await markAffectedOrders(desk.db);
     expect(await verdict(cnpj)).toBe('quorum');
     const usedAt = (shift: string) =>

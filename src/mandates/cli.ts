@@ -16,7 +16,7 @@ Exit codes: 0 success, 1 failure, 2 invalid usage or an invalid file.`;
 
 const repeatable = (value: string, before: string[] = []): string[] => [...before, value];
 
-/** `lastro mandates` */
+/** Registers the `lastro mandates` commands. */
 export const register: RegisterCommands = (program, context) => {
   const mandates = program
     .command('mandates')

@@ -13,11 +13,14 @@ import type { Company, Entry } from './model/schema.ts';
 import { activate, lockMandates, rowOf } from './store/records.ts';
 
 export type MandateErasure = {
-  /** Versions and proposed changes from which the person was removed. */
+  /** Number of versions and proposed changes from which the person was removed. */
   versions: number;
   /** Current records that still need the person. Nothing is erased from these, nor from their history. */
   kept: { record: string; ground: 'in_office' | 'named_by_others' | 'legal_hold' }[];
-  /** The person's own documents and those that their entries cite. One that something else cites too is kept. */
+  /**
+   * Outcome for the person's own documents and those cited by their entries. A document that is also cited
+   * elsewhere is kept.
+   */
   documents: { removed: number; kept: CitedDocument[] };
 };
 
@@ -67,7 +70,7 @@ const redacted = (text: string, cpf: string, placeholder: string): string =>
     }),
   );
 
-/** A company without the person, or why it needs them. */
+/** Returns the company without the person, or the reason why the person must be kept. */
 const withoutPerson = (
   company: Company,
   cpf: string,
@@ -89,7 +92,7 @@ const withoutPerson = (
 export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Promise<MandateErasure> =>
   transaction(db, async (tx) => {
     await lockMandates(tx);
-    // A scan: erasures are rare, and past versions have no index of people.
+    // Full scan: erasures are rare, and past versions are not indexed by person.
     const { rows: versions } = await tx.query<Version>(
       `SELECT tipo, chave, v.versao, conteudo, v.versao = m.versao AS atual
        FROM versoes_mandato v JOIN mandatos m USING (tipo, chave) WHERE strpos(conteudo, $1) > 0`,
@@ -112,7 +115,8 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
         keptKeys.add(chave);
       } else if (next) replaced.push({ kind: 'companies', content: next });
     }
-    // The own record says whether someone who may still sign is alive and capable.
+    // If any record still needs the person, keep their personal record too: it says whether they are alive
+    // and legally capable.
     if (kept.length > 0) keptKeys.add(cpf);
     const erased = versions.filter(({ chave }) => !keptKeys.has(chave));
     const { unused, documents } = await planDocuments(tx, cpf, erased, kept.length === 0);
@@ -145,7 +149,10 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
     return { versions: erased.length + changes, kept, documents };
   });
 
-/** The documents that go with the erased versions. `withOwn`: also those of the person's own record. */
+/**
+ * Determines which documents to remove with the erased versions. With `withOwn`, includes those of the
+ * person's own record.
+ */
 const planDocuments = async (tx: Tx, cpf: string, erased: readonly Version[], withOwn: boolean) => {
   const { rows: own } = await tx.query<CitedDocument>(
     'SELECT parte AS company, hash_sha256 AS sha256 FROM documentos_mandato WHERE parte = $1 AND $2',
@@ -162,7 +169,10 @@ const planDocuments = async (tx: Tx, cpf: string, erased: readonly Version[], wi
   return { unused, documents: { removed: unused.length, kept: listed } };
 };
 
-/** A pending change with a placeholder cannot be approved, so it is rejected. It stays if the person is in office. */
+/**
+ * Redacts the person from proposed changes. A redacted pending change can no longer be approved, so it is
+ * rejected. With `keepsPending`, pending changes are left untouched.
+ */
 const eraseFromChanges = async (
   tx: Tx,
   cpf: string,

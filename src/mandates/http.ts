@@ -46,7 +46,9 @@ export type MandateRoutesDeps = {
 const operation = operationsOf('mandates');
 const companyParams = z.object({ cnpj });
 
-/** A company's own uploads are unsolicited, so their number is bounded. */
+/**
+ * Maximum number of documents that a client may upload for a company, since these uploads are unsolicited.
+ */
 const maxClientDocuments = 100;
 
 const viewerOf = (principal: Principal): Viewer => {

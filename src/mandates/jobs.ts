@@ -9,7 +9,7 @@ import type { Store } from '../platform/store/store.ts';
 import { objectKey } from './store/documents.ts';
 import { lockMandates } from './store/records.ts';
 
-/** The next hour runs it again, so a failed job needs no retry. */
+/** Queue of the hourly retention job. A failed job is not retried, because it runs again the next hour. */
 export const mandateRetentionQueue: Queue<object> = {
   name: 'mandate-retention',
   retryLimit: 0,
@@ -73,7 +73,10 @@ export const removeExpiredMandates = async ({
   return { versions, objects: await removeObjects(db, store, clock()) };
 };
 
-/** An upload marks its object before it commits its row. The delay and the row lock keep this from racing with it. */
+/**
+ * Deletes unreferenced document objects that were marked for removal over a day ago. An upload marks its
+ * object before committing its row; the delay and the row lock prevent a race with it.
+ */
 const removeObjects = async (db: Pool, store: Store, now: Date): Promise<number> => {
   for (let removed = 0; ; ) {
     const isDone = await transaction(db, async (tx) => {

@@ -1,4 +1,4 @@
-// The entry point: what other capabilities may use of mandates.
+// Entry point of the mandates module: the exports that other modules may use.
 
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
 export { withPrecedence } from './model/precedence.ts';

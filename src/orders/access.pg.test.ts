@@ -51,7 +51,7 @@ describe('every route of the API', () => {
     const open = all.filter((operation) => operation.open).map(({ path }) => path);
     expect([...new Set(open)].sort()).toEqual([
       '/.well-known/jwks.json',
-      // Who has no session is told so.
+      // Public, so that it can report that there is no session.
       '/session',
       '/session/end',
       `/v1/objects/${order.orderKey}`,
@@ -66,7 +66,7 @@ describe('every route of the API', () => {
     }
   });
 
-  /** For whoever has a token: what they answer is the caller's own. */
+  /** Routes that accept any valid token, because they handle only the caller's own data. */
   const forAnyToken = ['GET /v1/events', 'POST /v1/feedback'];
 
   it('refuses a token without its scope', async () => {

@@ -9,7 +9,7 @@ const byEnd = Object.groupBy(sandboxCases(), ({ expect: end }) =>
 const decided = [...(byEnd.quorum ?? []), ...(byEnd.no_quorum ?? [])];
 
 let desk: Desk;
-/** By the name of the case. */
+/** The decided orders, by case name. */
 const orders = new Map<string, OrderView>();
 const orderOf = (name: string): OrderView => orders.get(name) ?? expect.fail(`no order of ${name}`);
 
@@ -79,7 +79,7 @@ describe('an order that breaks a rule of the area is refused', () => {
 });
 
 describe('simulation decides as the order would be, and stores none', () => {
-  // One of each end: both go the same way to it.
+  // One case per outcome is enough, because simulations and orders share their decision code.
   const simulated = [
     ...new Map(
       decided.map((one) => ['failureReason' in one.expect ? one.expect.failureReason : 'quorum', one]),

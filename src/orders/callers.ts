@@ -5,15 +5,15 @@ import type { Decisions, Language } from '../quorum/quorum.ts';
 import type { Actor } from './model.ts';
 import type { Explain } from './view/view.ts';
 
-/** Who asks, under which request id. */
+/** The authenticated caller and the request id. */
 export type Caller = {
   principal: Principal;
   requestId: string;
-  /** Aborted when nobody waits any more; absent: the work is done whatever comes. */
+  /** Aborted when the client disconnects. If absent, the work always runs to completion. */
   signal?: AbortSignal | undefined;
 };
 
-/** Who reads orders, with their decisions in the words of a language. */
+/** A caller that reads orders, with the language in which decisions are explained. */
 export type Reader = Caller & { explain: Explain; language: Language };
 
 export const actorOf = ({ principal, requestId }: Caller): Actor => ({
@@ -21,14 +21,20 @@ export const actorOf = ({ principal, requestId }: Caller): Actor => ({
   requestId,
 });
 
-/** With `reply`, the work is given up once the client has left: only where nothing but reading is asked for. */
+/**
+ * Returns the request's caller. With `reply`, the work is aborted when the client disconnects, so pass it
+ * only for read-only requests.
+ */
 export const callerOf = (request: FastifyRequest, reply?: FastifyReply): Caller => ({
   principal: principalOf(request),
   requestId: request.id,
   signal: reply && whileConnected(reply),
 });
 
-/** The same for an answer that has orders in it, in the language that the request wants where none is given. */
+/**
+ * Like `callerOf`, for responses that contain orders. The language defaults to the request's
+ * `Accept-Language`.
+ */
 export const readerOf = (
   { decisions }: { decisions: Pick<Decisions, 'explain'> },
   request: FastifyRequest,
@@ -41,11 +47,12 @@ export const readerOf = (
   return { ...caller, explain, language };
 };
 
-/** The language of explanations: Portuguese, unless English is wanted more (`Accept-Language`, RFC 9110). */
+/** Returns the language of explanations: Portuguese, unless `Accept-Language` (RFC 9110) prefers English. */
 const languageOf = (request: FastifyRequest): Language => {
   const weights: Record<string, number> = { en: 0, pt: 0 };
   for (const wanted of (request.headers['accept-language'] ?? '').split(',')) {
-    // Cut apart rather than matched with optional spaces: a header of nothing else would take a second.
+    // Split and trim instead of matching optional spaces with a regex, which would take a second on a header
+    // full of spaces.
     const [range = '', parameter = ''] = wanted.split(';', 2).map((part) => part.trim());
     const [, language = ''] = /^([a-z]+)(?:-[\w-]+)?$/i.exec(range) ?? [];
     const [, weight = '1'] = /^q=([\d.]+)$/i.exec(parameter) ?? [];

@@ -11,8 +11,8 @@ type EndedOrder = {
 };
 
 /**
- * Ends an open order for a reason that is no answer of the engine, with its message. Decided orders stay as they are.
- * Answers whether it was still open.
+ * Cancels or abandons an open order and posts its message. Decided orders are unchanged. Returns whether the
+ * order was still open.
  */
 export const endWithoutVerdict = async (
   { clock, ...outbox }: OutboxDeps & { clock: () => Date },

@@ -12,10 +12,10 @@ import type { companyRulesSchema } from './view/desk-schema.ts';
 type AskedAct = { company: string; areaId: string; platform: string; power: string };
 
 /**
- * Who represents a company for an act, and by which rules they sign, as an order of the area would find them now. The
- * access itself is in the audit trail, before any partner is asked about anyone.
- * @throws Problem `forbidden`, `validation-failed` where the area has no such act or does not consult powers for it,
- * `partner-unavailable`
+ * Returns a company's representatives and signing rules for an act, as an order of the area would find them
+ * now. The access is audited before any partner is queried about people.
+ * @throws Problem `forbidden`; `validation-failed` if the area does not allow the act or does not consult
+ * powers for it; `partner-unavailable`
  */
 export const companyRules = async (
   deps: OrdersDeps,

@@ -8,7 +8,7 @@ import type { Outcome } from './assembly/outcome.ts';
 import { writeOutcomeInBatch } from './assembly/outcome.ts';
 import { insertEvidence, loadOrder, markProcessing } from './store.ts';
 
-// Orders that are worked on at the same time share statements. None may be touched by what happens to another.
+// Concurrent orders share batched statements. These tests check that one order never affects another.
 
 let desk: Desk;
 
@@ -50,7 +50,7 @@ const messagesOf = async (orderKey: string): Promise<string[]> => {
   return rows.map(({ mensagem_id }) => mensagem_id);
 };
 
-/** Holds an order's row until it is let go, as a session that someone forgot would. */
+/** Locks an order's row until `letGo` is called, like an abandoned database session. */
 const holding = async (orderKey: string): Promise<{ letGo: () => Promise<void> }> => {
   const client = new pg.Client({ connectionString: desk.databaseUrl });
   await client.connect();

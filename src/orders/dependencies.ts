@@ -11,19 +11,22 @@ export type OrdersDeps = {
   partners: Partners;
   clock: () => Date;
   idOf: PersonIds;
-  /** Queue that gets every message; absent: none. */
+  /** URL of an SQS queue that receives every message, if one is configured. */
   sqsUrl?: string | undefined;
-  /** Whether an order that is not here (any more) is in the archive; absent: there is no archive. */
+  /** Looks up an order in the archive. Absent if there is no archive. */
   archivedOrder?: (orderKey: string) => Promise<ArchivedOrder | undefined>;
-  /** What is wrong with a callback address that no webhook could go to; absent: only delivery finds out. */
+  /**
+   * Returns why a callback URL is not allowed, or undefined. If absent, a bad URL is detected only on
+   * delivery.
+   */
   callbackProblem?: (url: string) => string | undefined;
 };
 
-/** With what decides, and puts decisions into words. */
+/** Adds the engine, which decides orders and explains decisions. */
 export type DecidingDeps = OrdersDeps & { decisions: Pick<Decisions, 'decide' | 'explain'> };
 
-/** With the keys that sign certificates, to decide a stored order again. */
+/** Adds the certificate signing keys, which are needed to re-decide a stored order. */
 export type CertifyingDeps = DecidingDeps & { keys: SigningKeys };
 
-/** An order of the archive, as far as the API speaks of it. */
+/** The fields of an archived order that the API uses. */
 export type ArchivedOrder = { readonly areaId: string; readonly archivedAt: Date };

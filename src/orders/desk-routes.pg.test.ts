@@ -334,7 +334,7 @@ describe('orders from a spreadsheet', () => {
     const good = rows.slice(0, 2);
     const first = await create(good, 'monday');
     expect(first.status).toBe(201);
-    // As if the process had been killed between the two.
+    // Simulate a crash between the first and the second order.
     await desk.db.query(`DELETE FROM chaves_idempotencia WHERE chave = 'monday 1'`);
     const again = await create(good, 'monday');
     expect(again.body.items.map(({ replayed }) => replayed)).toEqual([true, false]);

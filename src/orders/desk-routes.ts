@@ -46,12 +46,18 @@ const batchBody = z
   .strictObject({ orders: z.array(z.unknown()).min(1).max(maxRows) })
   .meta({ title: 'NewOrders', examples: [{ orders: [newOrderExample] }] });
 
-/** Each order is read by our own code, which tells all that is wrong with it; this documents it. */
+/**
+ * Schema for the API documentation only. The handler validates each order itself, in order to report all
+ * violations.
+ */
 const documentedBatch = z
   .strictObject({ orders: z.array(orderRequestSchema).min(1).max(maxRows) })
   .meta({ title: 'NewOrders', 'x-examples': { one: { value: { orders: [newOrderExample] } } } });
 
-/** What people at the desk ask for, beside what systems do. */
+/**
+ * HTTP routes used mainly by the portal: counts, search, companies, domains, audit, feedback, reviews and
+ * batches.
+ */
 export const deskRoutes =
   (deps: DecidingDeps): Routes =>
   (app) => {

@@ -2,9 +2,9 @@ import type { AreaParameters, ReferenceData } from '../partners/partners.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 
 /**
- * Stores the dimensions of the exported fact table as the partners last returned them. None is ever removed, because
- * past orders refer to it. Only new or changed rows are written: all orders that waited for an expired response arrive
- * here at once, and must not block each other.
+ * Upserts the dimension tables of the exported fact table from the latest partner responses. Rows are never
+ * removed, because past orders refer to them. Only new or changed rows are written: when a cached response
+ * expires, many orders get here at once and must not block each other.
  */
 export const upsertDimensions = async (
   db: Db,

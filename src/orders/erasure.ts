@@ -8,7 +8,7 @@ import { recordAudit } from '../platform/security/audit.ts';
 import { ObjectNotFoundError, readText, type Store } from '../platform/store/store.ts';
 import { cpfPattern } from '../shared/cpf-mentions.ts';
 
-/** An order of the desk that has to do with a person. `kept` is null where it may be erased now. */
+/** An order that mentions a person. `kept` is null if it can be erased now. */
 export type PersonsOrder = {
   orderId: string;
   areaId: string;
@@ -36,8 +36,9 @@ type OrderRow = {
 };
 
 /**
- * The orders of the desk that name a person (CPF) anywhere. Decided ones are kept for the legal term of their
- * evidence (LGPD, Lei 13.709/2018, art. 16, I); nothing keeps those that were cancelled or abandoned.
+ * Returns the orders that mention a person (CPF) anywhere. Decided orders are kept for the legal retention
+ * period of their evidence (LGPD, Lei 13.709/2018, art. 16, I). Cancelled and abandoned ones can be erased at
+ * once.
  */
 export const ordersOfPerson = async (db: Pool, cpf: string, now: Date): Promise<PersonsOrder[]> => {
   const held = new Set(await areasOnLegalHold(db));
@@ -60,8 +61,8 @@ const keptBy = (row: OrderRow, held: ReadonlySet<string>, now: Date): PersonsOrd
 };
 
 /**
- * Erases orders whole, with their parties, people, evidence, messages, e-mails and kept answers. The audit trail stays: it names
- * people by opaque ids alone.
+ * Deletes orders with their parties, people, evidence, messages, e-mails and stored review answers. The audit
+ * trail stays, because it identifies people only by opaque ids.
  */
 export const eraseOrders = async (
   db: Pool,
@@ -85,7 +86,10 @@ export const eraseOrders = async (
   });
 };
 
-/** Erases the messages that name a person and have outlived their order, as undelivered ones do. Holds keep them. */
+/**
+ * Deletes messages that mention a person and have outlived their order, such as undelivered ones. Skips areas
+ * under a legal hold.
+ */
 export const eraseOrphanedMessages = async (db: Pool, cpf: string, until: Date): Promise<void> => {
   await db.query(
     `WITH orphaned AS MATERIALIZED (
@@ -98,8 +102,9 @@ export const eraseOrphanedMessages = async (db: Pool, cpf: string, until: Date):
 };
 
 /**
- * Does the same for message bodies in the object store. They are found by their content, because they can outlive
- * their rows. Returns the prefix under which a bucket may still have their versions.
+ * Deletes orphaned message bodies that mention a person from the object store. They are found by content,
+ * because they can outlive their rows. Returns the prefix under which a versioned bucket may still hold old
+ * versions.
  */
 export const eraseStoredMessages = async (db: Pool, store: Store, cpf: string): Promise<string> => {
   const held = new Set(await areasOnLegalHold(db));

@@ -1,7 +1,10 @@
-/** As many orders of an area go before those of others that came later. */
+/** Number of an area's recent orders that lowers its priority by one step. */
 const together = 100;
 
-/** After this an order counts a third. Longer, and an area with a steady stream would stand behind a flood that begins. */
+/**
+ * Decay time constant: after this long, an order counts about a third. A longer one would rank an area with
+ * steady traffic behind a flood that has just begun.
+ */
 const fadesMs = 10_000;
 
 /**

@@ -5,7 +5,7 @@ import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
 let desk: Desk;
 beforeAll(async () => {
   desk = await openDesk();
-  // The threads are there, and the partners' standards known.
+  // Warm up the engine threads and the cache of area parameters.
   await desk.decide(orderOf('alone'));
 });
 afterAll(() => desk.close());
@@ -17,7 +17,7 @@ it("a client's simulation leaves the event loop to others", async () => {
   const [all, own] = [process.cpuUsage(before.all), process.threadCpuUsage(before.thread)].map(
     ({ user, system }) => user + system,
   );
-  // Nearly all of it, where they are decided in the thread that answers requests.
+  // This ratio would be close to 1 if decisions ran in the thread that serves requests.
   expect((own ?? 0) / (all ?? 0)).toBeLessThan(0.7);
 });
 

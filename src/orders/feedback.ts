@@ -29,7 +29,7 @@ const kept = z.object({
 
 const example = { page: '/relatorios', about: null, helpful: false, text: 'Falta o CNPJ na planilha.' };
 
-/** A word of people on the pages that they use, for who decides what is built next. */
+/** HTTP routes to submit and list user feedback on portal pages. */
 export const feedbackRoutes =
   ({ db, clock }: { db: Db; clock: () => Date }): Routes =>
   (app) => {
@@ -51,7 +51,7 @@ export const feedbackRoutes =
         const id = newId('fbk', at);
         await db.query(
           `INSERT INTO opinioes (opiniao_id, quando, quem, pagina, assunto, ajudou, texto) VALUES ($1, $2, $3, $4, $5, $6, $7)`,
-          // People write about people.
+          // Mask personal data, since feedback may mention people.
           [id, at, principalOf(request).subject, page, about, helpful, maskText(text)],
         );
         return reply.code(201).send({ id });

@@ -15,11 +15,14 @@ import { expireOverdue } from './signing/close.ts';
 
 const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
 
-/** What must be timely: time limits and the audit's seal. Two at once do no harm: each locks what it takes. */
+/**
+ * Queue for time-critical housekeeping: deadlines and the audit seal. Concurrent runs are safe, because each
+ * locks the rows that it processes.
+ */
 export const housekeepingQueue: Queue<object> = { ...once, name: 'housekeeping' };
 export const housekeepingCron = '* * * * *';
 
-/** What may take long: the removal of what is past its retention. */
+/** Queue for the slower job that deletes data past its retention period. */
 export const retentionQueue: Queue<object> = { ...once, name: 'retention' };
 export const retentionCron = '17 * * * *';
 
@@ -34,7 +37,10 @@ export type HousekeepingDeps = {
   seal: Omit<SealDeps, 'db' | 'clock'>;
 };
 
-/** Time limits, signing deadlines, abandoned drafts, and the seal of the audit trail. A failover under running processes is noticed here. */
+/**
+ * Enforces decision and signing deadlines, ends abandoned drafts and seals the audit trail. Also detects a
+ * database failover that happened while processes were running.
+ */
 export const runHousekeeping = async (
   deps: HousekeepingDeps,
 ): Promise<{ overdue: number; abandoned: number; expired: number; sealed: number }> => {
@@ -50,7 +56,7 @@ export const runHousekeeping = async (
   return report;
 };
 
-/** Removes what is past its retention, in small transactions. */
+/** Deletes data that is past its retention period, in small transactions. */
 export const removeExpired = async ({
   db,
   clock,
@@ -95,7 +101,10 @@ const decideOverdue = ({ db, jobs }: HousekeepingDeps, now: Date): Promise<numbe
     return rows.length;
   });
 
-/** A draft past the area's retention was never assembled: its job died and nobody redrove it. */
+/**
+ * Ends drafts that are older than the area's draft retention. Such a draft was never assembled: its job was
+ * dead-lettered and never redriven.
+ */
 const endAbandonedDrafts = ({ db, jobs, clock, sqsUrl }: HousekeepingDeps, now: Date): Promise<number> =>
   transaction(db, async (tx) => {
     const { rows } = await tx.query<{ envelope_id: string; area_id: string }>(
@@ -123,9 +132,9 @@ const expiredKeysSql = `
     SELECT ctid FROM chaves_idempotencia WHERE expira_em < $1 LIMIT ${batch} FOR UPDATE SKIP LOCKED))`;
 
 /**
- * Orders go whole, with parties, people and evidence, when the term of their area has passed that was in force when
- * they were taken: the legal term of the evidence where they were decided, that of drafts where they were cancelled or
- * abandoned. Those of an area under a legal hold stay.
+ * Deletes expired orders with their parties, people and evidence. The period is the one that the area had
+ * when the order was placed: evidence retention for decided orders, and draft retention for cancelled or
+ * abandoned ones. Areas under a legal hold are skipped.
  */
 const expiredOrdersSql = `
   DELETE FROM envelopes WHERE envelope_id = ANY (ARRAY(
@@ -140,7 +149,10 @@ const expiredEvidenceSql = `
       - make_interval(days => greatest(365, (e.parametros->>'evidenceRetentionDays')::int))
     LIMIT ${batch}))`;
 
-/** Messages stay for those who pull them late; undelivered ones stay until someone has looked at them. */
+/**
+ * Deletes messages after 90 days, which gives polling clients time to read them. Undelivered messages are
+ * kept for investigation.
+ */
 const expiredMessagesSql = `
   DELETE FROM mensagens WHERE mensagem_id = ANY (ARRAY(
     SELECT m.mensagem_id FROM mensagens m
@@ -148,7 +160,7 @@ const expiredMessagesSql = `
       AND NOT EXISTS (SELECT FROM entregas d WHERE d.mensagem_id = m.mensagem_id AND d.status_entrega <> 'entregue')
     LIMIT ${batch}))`;
 
-/** Nothing that partners answered is used for so long. */
+/** Deletes partner change records after 90 days. No partner response is reused for that long. */
 const oldChangesSql = `
   DELETE FROM mudancas_parceiros WHERE ctid = ANY (ARRAY(
     SELECT ctid FROM mudancas_parceiros WHERE alterada_em < $1::timestamptz - interval '90 days' LIMIT ${batch}))`;

@@ -23,7 +23,7 @@ const request = orderOf('alone');
 const post = (key: string, body: object = request, options: CallOptions = {}) =>
   desk.call('POST', '/v1/orders', { ...options, body, headers: { 'idempotency-key': key } });
 
-/** The portal's client, or the area's own, with the person that a token of it speaks for. */
+/** Builds a principal for a client id. `subject` is the user on whose behalf the token acts. */
 const principalOf = (clientId: string, subject = clientId, area = 'CRD01') => ({
   clientId,
   subject,
@@ -154,7 +154,7 @@ describe('the same Idempotency-Key', () => {
     const late = await placeOrder(
       {
         ...desk.parts.orders,
-        // The other request is answered after this one found the key free: when it asks for the area's standards.
+        // Let the duplicate request complete while this one is fetching the area's standards.
         partners: {
           ...desk.parts.partners,
           domains: async (call) => {

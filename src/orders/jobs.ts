@@ -20,7 +20,7 @@ import {
 import { watchOrders } from './order-metrics.ts';
 import { runNotificationJob } from './signing/notify.ts';
 
-/** Every queue of the order desk: declared by each process that adds to them or works on them. */
+/** All queues of the orders module. Every process that enqueues or consumes their jobs declares them. */
 export const orderQueues: readonly Queue<object>[] = [
   assemblyQueue,
   largeAssemblyQueue,
@@ -36,11 +36,14 @@ export type OrderWorkDeps = Omit<AssemblyDeps, 'jobs'> &
   Omit<HousekeepingDeps, 'jobs'> & {
     jobs: Jobs;
     metrics: Metrics;
-    /** Orders assembled at once. */
+    /** Maximum number of orders assembled concurrently. */
     concurrency: number;
   };
 
-/** Takes the desk's jobs until the job system is closed, and keeps its schedules. `close` stops following changes. */
+/**
+ * Starts the order workers and schedules, which run until the job system is closed. `close` stops watching
+ * for mandate and partner changes.
+ */
 export const workOnOrders = async (deps: OrderWorkDeps): Promise<{ close: () => Promise<void> }> => {
   const { jobs } = deps;
   const assembly = { ...deps, counted: watchOrders(deps) };

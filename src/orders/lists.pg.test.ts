@@ -177,7 +177,8 @@ describe('with 10,000 orders stored, an index answers', () => {
       `INSERT INTO mensagens (mensagem_id, area_id, envelope_id, tipo, corpo, data_criacao)
        SELECT 'msg_' || n, 'A' || (n % 20), 'ord_' || n, 't', '{}', now() FROM generate_series(1, 10000) n`,
     );
-    // While a transaction of any database is older than the rows, none of them can be shown, and any index will do.
+    // Wait for older transactions in any database. Until they end, the rows cannot be returned, and the
+    // planner may pick any index.
     await transactionsOver(explained.pool);
     await explained.pool.query('ANALYZE mensagens');
     explained.plans();

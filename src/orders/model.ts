@@ -2,7 +2,7 @@ import type { AreaParameters, Guarantee, PartnerName } from '../partners/partner
 import type { QuorumOutput, Verdict, VerdictReason } from '../quorum/contract.ts';
 import type { OrderRequest, Party } from './request/request.ts';
 
-/** Why an order waits: a partner gave no answer, or a person must settle what the data leave open. */
+/** Why an order is waiting: a partner did not respond, or a reviewer must resolve a doubt. */
 export const waitReasons = ['waiting_partner', 'needs_review'] as const;
 export type WaitReason = (typeof waitReasons)[number];
 
@@ -15,13 +15,13 @@ export const failureReasons = [
   'no_grouping',
   'forbidden',
   'no_rule',
-  // The people whom the order names as its signers complete no combination.
+  // The signers chosen in the order do not form a valid combination.
   'signers_not_enough',
-  // Of people who would sign for themselves (`personFailure`).
+  // These apply to natural persons who sign for themselves (`personFailure`).
   'person_unknown',
   'person_deceased',
   'person_incapable',
-  // The area's time limit, the retention of drafts, and the client.
+  // No verdict: the area's deadline passed, the draft expired, or the client cancelled.
   'undetermined',
   'abandoned',
   'cancelada',
@@ -40,7 +40,7 @@ export const partiesOf = (request: Pick<OrderRequest, 'requester' | 'guarantors'
     role: index === 0 ? 'requester' : 'guarantor',
   }));
 
-/** What an order keeps of the area's parameters: those in force when it was taken. */
+/** A snapshot of the area's parameters at the time the order was placed. */
 export type OrderTerms = Pick<
   AreaParameters,
   | 'product'
@@ -52,13 +52,13 @@ export type OrderTerms = Pick<
 > & {
   consultsPowers: boolean;
   requiresRegistry: boolean;
-  /** What the guarantors give. */
+  /** The kind of guarantee that the guarantors give. */
   guarantee: Guarantee;
   /** The power that a guarantor company needs; absent: the default. */
   guarantorPower?: string;
-  /** That power is not among the valid keys. */
+  /** Set if the guarantor power is not among the valid power keys. */
   lacksGuarantorPower?: true;
-  /** The order's power is declared to be always worth an amount. */
+  /** Set if the order's power is declared to always involve an amount. */
   hasAmount?: true;
   /** The name of the act, for notifications. Absent in orders placed by releases up to 0.2. */
   powerName?: string;
@@ -66,27 +66,35 @@ export type OrderTerms = Pick<
   signingLimitSeconds?: number;
 };
 
-/** Who changes an order, under which request id. */
+/** The author of a change to an order, and the request id. */
 export type Actor = { author: string; requestId: string };
 
-/** A representative with what was found of it. `id` is opaque; contacts are null until the partner tells them. */
+/**
+ * A representative and their status in a decision. `id` is opaque. Contact details are null until the partner
+ * returns them.
+ */
 export type Participant = {
   id: string;
   document: string;
   name: string | null;
   email: string | null;
   phone: string | null;
-  /** Held back by a reservation for this act: stays a representative, is not enabled. */
+  /**
+   * True if a reservation blocks the person for this act. They remain a representative, but are not enabled.
+   */
   reserved: boolean;
-  /** May sign this order: is in office, and nothing holds the person back. */
+  /** True if the person may sign this order: they are in office and not blocked. */
   enabled: boolean;
-  /** Is asked to sign: is in a combination, and in the chosen one where the order names its signers. */
+  /**
+   * True if the person is asked to sign: they are in a valid combination, among the chosen signers if the
+   * order names any.
+   */
   signer: boolean;
 };
 
 export type PartyDecision = {
   party: OrderParty;
-  /** What the company or person is called; null: nobody said. */
+  /** The company's or person's name, or null if unknown. */
   name: string | null;
   verdict: Verdict;
   reasons: VerdictReason[];
@@ -101,11 +109,11 @@ export type OrderDecision = {
   verdict: Verdict;
   failureReason: FailureReason | null;
   parties: PartyDecision[];
-  /** Only where the verdict is undetermined. */
+  /** Why the order must wait. Null unless the verdict is undetermined. */
   wait: { reason: WaitReason; partner: PartnerName | null } | null;
 };
 
-/** An order as the job works on it. */
+/** An order as loaded for the assembly job. */
 export type OpenOrder = {
   orderKey: string;
   areaId: string;
@@ -121,13 +129,14 @@ export type OpenOrder = {
 };
 
 /**
- * A partner that comes back wakes its orders (`resumeWaiting`); the waits are for what no breaker notices: a
- * failure of one company's answer, or a breaker in another process. What stays wrong is asked less often.
+ * Returns the retry delay of an order that waits for a partner. A recovered partner resumes its orders
+ * directly (`resumeWaiting`), so these retries cover what the circuit breaker misses: a failure for one
+ * company, or a breaker in another process. Persistent failures are retried less often.
  */
 export const secondsToNextAttempt = (attempts: number): number =>
   Math.min(attempts < 20 ? 15 : 120, 2 ** Math.min(attempts, 10));
 
-/** How the tables name the kinds and the roles of parties. */
+/** Database values for party types and roles. */
 export const personType = { company: 'pessoa_juridica', person: 'pessoa_fisica' } as const;
 export const partyRole = { requester: 'requisitante', guarantor: 'garantidor' } as const;
 
@@ -140,7 +149,7 @@ const statusInTable = {
 export type OrderStatus = keyof typeof statusInTable;
 export const orderStatuses = Object.keys(statusInTable) as OrderStatus[];
 
-/** The status as the tables carry it, in the domain's words. */
+/** Converts a status to its Portuguese database value. */
 export const toStatusEnvelope = (status: OrderStatus): string => statusInTable[status];
 
 export const fromStatusEnvelope = (text: string): OrderStatus => {
@@ -149,7 +158,10 @@ export const fromStatusEnvelope = (text: string): OrderStatus => {
   return found as OrderStatus;
 };
 
-/** The party whose decision is the order's: the first without quorum, else the first that is open, else the requester. */
+/**
+ * Returns the index of the party that determines the order's verdict: the first without quorum, else the
+ * first undetermined one, else the requester.
+ */
 export const decidingParty = (verdicts: readonly Verdict[]): number => {
   const failed = verdicts.indexOf('no_quorum');
   return failed >= 0 ? failed : Math.max(0, verdicts.indexOf('undetermined'));

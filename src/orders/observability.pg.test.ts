@@ -6,7 +6,8 @@ import { type Collector, startCollector } from '../../test/services/collector.ts
 import { type Desk, eventually, openDesk, orderOf } from '../../test/services/desk.ts';
 import { type ServiceProcess, startService } from '../../test/services/service-process.ts';
 
-// The services as they run in production, each a process of its own. The desk lends sandbox and database.
+// The API and the worker run as separate processes, as in production. The test desk provides the sandbox and
+// the database.
 let desk: Desk;
 let collector: Collector;
 let api: ServiceProcess;
@@ -27,7 +28,7 @@ const call = async (method: string, path: string, body?: unknown) => {
   return { status: response.status, headers: response.headers, text };
 };
 
-/** Everything that the sandbox knows how to make happen: each end, each refusal, partners that fail. */
+/** Runs every sandbox scenario: each outcome, each rejection, and partner failures. */
 const runEverything = async (): Promise<void> => {
   const faults = desk.sandbox.faults;
   faults.add({ partner: 'powers', kind: 'malformed', times: 1 });
@@ -117,7 +118,7 @@ describe('the logs', () => {
       ...declared,
     ].filter((secret) => typeof secret === 'string');
     expect(secrets.filter((secret) => text.includes(secret))).toEqual([]);
-    // Nor of anybody whom this test does not think of.
+    // Also check by pattern, for people who are not in the list above.
     expect(text.match(/(?<![\w.-])\d{11}(?![\w.-])/g) ?? []).toEqual([]);
     expect((text.match(/[\w.+-]+@[\w-]+\.\w+/g) ?? []).filter((found) => !found.includes('***'))).toEqual([]);
   });

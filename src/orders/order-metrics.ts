@@ -1,7 +1,7 @@
 import { Counter } from 'prom-client';
 import { type GaugeDeps, queriedGauge } from '../platform/postgres/queried-gauge.ts';
 
-/** What an order that was decided counts under. `reason`: of the refusal; empty with quorum. */
+/** Metric labels of a decided order. `reason` is the failure reason, or empty if there is a quorum. */
 export type DecidedOrder = {
   readonly area: string;
   readonly platform: string;
@@ -10,7 +10,7 @@ export type DecidedOrder = {
   readonly reason: string;
 };
 
-/** Metrics of the order desk. Answers what counts an order that this process has decided. */
+/** Registers the order metrics. Returns a function that counts an order decided by this process. */
 export const watchOrders = (deps: GaugeDeps): ((order: DecidedOrder) => void) => {
   const ofWaiting = (name: string, help: string, value: string): void =>
     queriedGauge(

@@ -45,10 +45,10 @@ export { liveOrders } from './view/live.ts';
 export type PlacedOrder = StoredResponse & { replayed: boolean };
 
 /**
- * Takes an order: checked against the area's standards, then the draft, its event, its audit row, its
- * idempotent answer and its job commit in one transaction.
- * @throws Problem `validation-failed` with every violation; `forbidden` for an area of others;
- * `idempotency-key-reused`, `request-in-progress`; `partner-unavailable` where the standards can't be read.
+ * Validates an order against the area's standards, then commits the draft, its event, its audit row, its
+ * idempotent response and its job in one transaction.
+ * @throws Problem `validation-failed` with every violation; `forbidden` for another area;
+ * `idempotency-key-reused`; `request-in-progress`; `partner-unavailable` if the standards cannot be read
  */
 export const placeOrder = async (
   deps: OrdersDeps,
@@ -63,10 +63,10 @@ export const placeOrder = async (
     if (!(await storeOrder(deps, order))) throw requestInProgress();
     return { ...answer, replayed: false };
   } catch (error) {
-    // Who may not have the order (any more) may not have the answer either.
+    // A caller who has lost access to the area must not get the replayed response either.
     if (error instanceof Problem && error.type === 'forbidden') throw error;
-    // Looked up only here, to spare every new order the question: a repetition fails on its key, or, while
-    // partners are away or the standards have changed, before it.
+    // Look up a stored response only after a failure, which saves a query for every new order. A retry always
+    // fails: on its key, or earlier if a partner is down or the standards have changed.
     const answered = key && (await previousResponse(deps.db, key, deps.clock()));
     if (answered) return { ...answered, replayed: true };
     throw error;
@@ -75,7 +75,10 @@ export const placeOrder = async (
 
 const turnOf = openFairPriority();
 
-/** Orders that come at the same time share a transaction; false: the order's Idempotency-Key is taken. */
+/**
+ * Stores an order and its job. Concurrent orders share a transaction. Returns false if the order's
+ * Idempotency-Key is already in use.
+ */
 const storeOrder = batched(
   ({ db, jobs }: Pick<OrdersDeps, 'db' | 'jobs'>, orders: readonly NewOrder[]): Promise<boolean[]> =>
     transaction(db, async (tx) => {
@@ -119,10 +122,13 @@ const newOrder = (
   return { order, answer };
 };
 
-/** Without what is known of an order only later: old answers to an `Idempotency-Key` stay as they are. */
+/**
+ * The creation response. It omits fields that are known only later, so that responses stored for an
+ * `Idempotency-Key` stay valid.
+ */
 type CreatedOrder = z.output<typeof createdOrderSchema>;
 
-/** People whom the request names; who may sign for a company is known with the decision. */
+/** Counts the people named in the request. A company's signers are not known until the decision. */
 const peopleOf = (request: OrderRequest): number => {
   const signForThemselves = partiesOf(request).filter(({ type }) => type === 'person');
   return new Set([...signForThemselves, ...(request.representatives ?? [])].map(({ document }) => document))
@@ -154,9 +160,9 @@ const createdView = (
 });
 
 /**
- * Cancels an order that is not decided yet: `failed` with `cancelada`, in one transaction with its message.
- * Cancelling a cancelled order again changes nothing.
- * @throws Problem `not-found`; `conflict` where the order is decided.
+ * Cancels an undecided order: sets it to `failed` with reason `cancelada`, in one transaction with its
+ * message. Idempotent.
+ * @throws Problem `not-found`; `conflict` if the order is already decided
  */
 export const cancelOrder = async (deps: OrdersDeps, reader: Reader, orderKey: string): Promise<OrderView> => {
   const before = await getOrder(deps, reader, orderKey);

@@ -16,12 +16,12 @@ import { resumeWaiting } from './orders.ts';
 let desk: Desk;
 
 beforeAll(async () => {
-  // Whether a partner is back is asked often, as nobody can wait for seconds here.
+  // Use a short circuit breaker delay, so that the tests do not wait for seconds.
   desk = await openDesk({ resilience: { halfOpenAfterMs: 200 } });
 });
 afterAll(() => desk.close());
 
-/** Has jobs that failed tried again now, and not after their pause. */
+/** Retries failed jobs now, skipping their backoff. */
 const tryAgain = () => desk.db.query("UPDATE pgboss.job SET start_after = now() WHERE state = 'retry'");
 
 const messagesOf = async (orderKey: string): Promise<unknown[]> => {
@@ -35,7 +35,7 @@ const messagesOf = async (orderKey: string): Promise<unknown[]> => {
 const notificationsOf = (orderKey: string) =>
   desk.sandbox.notifications().filter(({ idempotencyKey }) => idempotencyKey.startsWith(orderKey));
 
-/** Has a partner fail until the end of the block, or until `end`. */
+/** Injects a partner fault until the end of the block, or until `end` is called. */
 const spoil = (fault: FaultInput): Disposable & { end: () => void } => {
   const { id } = desk.sandbox.faults.add(fault);
   const end = (): void => desk.sandbox.faults.remove(id);
@@ -44,7 +44,7 @@ const spoil = (fault: FaultInput): Disposable & { end: () => void } => {
 
 const askedFor = (key: string) => desk.sandbox.calls.snapshot(demo(key).company.cnpj).company;
 
-// First of all: once they were read they are good for minutes.
+// Must run first, because standards are cached for minutes once they have been read.
 describe("while an area's standards can't be read", () => {
   it.each([
     ['domains', 'CRD01'],
@@ -75,7 +75,7 @@ describe('while powers are down', () => {
         failureReason: null,
         waiting: { reason: 'waiting_partner', partner: 'powers' },
       });
-    // As when it comes back for a moment, and is gone again.
+    // Simulate a partner that recovers briefly and fails again.
     await resumeWaiting(desk.parts, 'powers');
     await eventually('another attempt at each', async () => {
       const { rows } = await desk.db.query(
@@ -103,9 +103,9 @@ describe('while powers are down', () => {
   });
 });
 
-// Each about a company of its own, so they can wait at the same time.
+// Each test uses a different company, so they can run concurrently.
 describe.concurrent('an answer that is none', () => {
-  // That each kind of fault is a failure and no answer: sandbox/faults.test.ts.
+  // sandbox/faults.test.ts checks that every kind of fault is treated as a failure.
   it('of powers leaves the order waiting, and never reads as "no quorum"', async () => {
     using fault = spoil({ partner: 'powers', kind: 'html', company: demo('alone').company.cnpj });
     const { orderKey } = await desk.place(orderOf('alone'));
@@ -163,7 +163,7 @@ describe('while people is down', () => {
 
   it('orders are decided, and their participants notified once each when it is back', async () => {
     using outage = spoil({ partner: 'people', kind: 'outage' });
-    // A company of whom no contacts are in the cache yet.
+    // Use a company whose contacts are not cached yet.
     const order = await desk.decide(orderOf('value_limit', { amountCents: 10_000_000 }));
     expect(order).toMatchObject({ status: 'completed', verdict: 'quorum' });
     expect(order.parties[0]?.people[0]).toMatchObject({ name: 'Leandro Pinto', email: null, phone: null });

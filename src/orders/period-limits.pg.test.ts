@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, demo, isDecided, openDesk, orderOf } from '../../test/services/desk.ts';
 
-// The only representative of the company may sign R$ 100.000,00 in a month, all orders together.
+// The company's only representative may sign a total of R$ 100.000,00 per month.
 
 let desk: Desk;
 beforeAll(async () => {
@@ -51,7 +51,7 @@ describe('a limit over a month', () => {
     ]);
     const next = await desk.decide(worth(100_000));
     expect(next.verdict).toBe('quorum');
-    // Said once more, it takes nothing from the orders after it.
+    // Repeating the report must not release the usage of later orders.
     await say(orderKey);
     expect(await used()).toBe(100_000);
     expect((await say((await desk.decide(worth(1))).orderKey)).status).toBe(409);

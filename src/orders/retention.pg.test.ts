@@ -11,7 +11,7 @@ afterAll(() => desk.close());
 
 const retention = () => removeExpired(desk.parts);
 
-/** A decided order, as if that many days ago. */
+/** Creates a decided order and backdates it by `days`. */
 const decidedBefore = async (days: number): Promise<string> => {
   const { orderKey } = await desk.decide(orderOf('alone'));
   await desk.db.query(

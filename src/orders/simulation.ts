@@ -17,8 +17,8 @@ import { decisionView } from './view/view.ts';
 export type Simulation = z.output<typeof simulationSchema>;
 
 /**
- * The whole decision of an order that is not stored. The access itself is in the audit trail, before any
- * partner is asked about anyone.
+ * Validates and decides an order without storing it. The access is audited before any partner is queried
+ * about people.
  */
 export const simulateOrder = async (
   deps: DecidingDeps,
@@ -45,7 +45,10 @@ export const simulateOrder = async (
   });
 };
 
-/** What an order would be now; nothing is written. `evidenceStore` has the answers of partners that need not be asked again. */
+/**
+ * Decides an order as of now without writing anything. Responses in `evidenceStore` are reused instead of
+ * calling the partners.
+ */
 export const decideUnstored = async (
   { db, partners, decisions, clock, idOf }: DecidingDeps,
   { principal, requestId, explain, language, signal }: Reader,

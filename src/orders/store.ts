@@ -74,8 +74,8 @@ const newOrderRow = ({ request, answer, ...order }: NewOrder, n: number) => ({
 });
 
 /**
- * Drafts with their events, audit rows and idempotent answers. Answers for each whether it was stored: not where
- * its key is taken, by an answer or by a transaction that is still running.
+ * Inserts drafts with their events, audit rows and idempotent responses. Returns for each whether it was
+ * stored: false if its idempotency key already has a response or is locked by a running transaction.
  */
 export const insertOrders = async (tx: Tx, orders: readonly NewOrder[]): Promise<boolean[]> => {
   const { rows } = await tx.query<{ n: number }>(insertOrdersSql([JSON.stringify(orders.map(newOrderRow))]));
@@ -94,7 +94,7 @@ type OpenOrderRow = {
   prazo_decisao: Date;
   tentativas: number;
   motivo_espera: WaitReason | null;
-  /** Instants are in the form of PostgreSQL. */
+  /** The order's evidence, with timestamps in PostgreSQL's format. */
   evidencias: EvidenceItem[];
   acertos: BoundResolution[][] | null;
   revisoes: ReviewRecord[];
@@ -128,9 +128,10 @@ const loadOrdersSql = prepared(
 );
 
 /**
- * An order with its fresh evidence and every settlement, or null. Evidence is fresh for `freshSeconds`, or for
- * the area's maximum age where that is longer, unless its partner has said since that something changed of a party, or of
- * one of its people as they were known when the order was last decided, or a change has marked the order since.
+ * Loads an order with its fresh evidence and all review resolutions, or null. Evidence is fresh for
+ * `freshSeconds` or the area's maximum age, whichever is longer. It is stale if its partner has since
+ * reported a change to a party or to one of the people in the last decision, or if the order has since been
+ * marked for a recheck.
  */
 export const loadOrder = batched<
   Pool,
@@ -165,7 +166,7 @@ const loadedOrder = (orderKey: string, row: OpenOrderRow): LoadedOrder => ({
     wait: row.motivo_espera,
   },
   evidence: row.evidencias.map((item) => ({ ...item, receivedAt: new Date(item.receivedAt).toISOString() })),
-  // A later review of the same doubt takes the place of an earlier one.
+  // Newest first, so that a later review of the same doubt overrides an earlier one.
   settlements: (row.acertos ?? []).reverse().flat(),
   reviews: row.revisoes,
 });
@@ -183,8 +184,9 @@ const evidenceSql = prepared(
 );
 
 /**
- * Keeps answers as evidence. Run with `synchronous_commit` off: the log is written in order, so whenever a decision that
- * used an answer is durable the answer is too, and losing an answer that nothing used only means to ask again.
+ * Stores partner responses as evidence, with `synchronous_commit` off. The WAL is flushed in order, so a
+ * durable decision implies durable evidence. An unused response that is lost in a crash is simply fetched
+ * again.
  */
 export const insertEvidence = batched<Pool, { orderKey: string; items: readonly EvidenceItem[] }, void>(
   async (db, kept) => {
@@ -227,16 +229,16 @@ const processingSql = prepared(
      FOR NO KEY UPDATE SKIP LOCKED))`,
 );
 
-/** Says of a draft that it is in processing. One whose row is held is being decided, and stays as it is. */
+/** Marks a draft as processing. Skips a locked row, because that order is being decided. */
 export const markProcessing = batched<Pool, string, void>(async (db, orderKeys) => {
   await db.query(processingSql([orderKeys]));
   return orderKeys.map(() => undefined);
 });
 
 /**
- * Keeps a review; answers how often the order has been attempted, for the job that decides it again. Null, and nothing
- * is kept, where the order does not wait (any more): it may have been decided or cancelled since it was read. An
- * order on hold is marked for a new check.
+ * Stores a review and returns the order's attempt count, for the job that decides it again. Returns null and
+ * stores nothing if the order is not waiting, for example because it was decided or cancelled since it was
+ * read. An order on hold is marked for a recheck.
  */
 export const insertReview = async (
   tx: Tx,

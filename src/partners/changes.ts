@@ -2,10 +2,10 @@ import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { isStorableText } from '../shared/storable-text.ts';
 import { type PartnerName, partnerNames } from './contract.ts';
 
-/** What an event without a key is about. */
+/** Wildcard subject for events without a usable key. */
 const everyone = '*';
 
-/** `12.345.678/0001-95` and `12345678000195` are one company. */
+/** Strips punctuation, so that `12.345.678/0001-95` and `12345678000195` are the same company. */
 const plain = (document: string): string => document.replaceAll(/[./-]/g, '');
 
 /** A key may be JSON text: a string in its quotes, or a record with one field. */
@@ -20,7 +20,10 @@ const unwrapped = (key: string): string | undefined => {
   }
 };
 
-/** Whom a key names. One that cannot be read might name anyone, so it expires every answer. */
+/**
+ * Returns the CPFs or CNPJs that an event key may refer to. An unreadable key could refer to anyone, so it
+ * expires all responses.
+ */
 const documentsOf = (key: string | null): string[] => {
   const text = key === null ? undefined : unwrapped(key);
   if (text === undefined || text.length > 200 || text.startsWith('0x') || !isStorableText(text))
@@ -51,7 +54,7 @@ export const recordChanges = async (
   );
 };
 
-/** When an event last said that something changed of one of them; null: none did. */
+/** Returns the time of a partner's latest change event for any of the documents, or null. */
 export const lastChange = async (
   db: Db,
   partner: PartnerName,

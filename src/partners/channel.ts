@@ -8,9 +8,9 @@ import { asMalformed, PartnerUnavailable } from './unavailable.ts';
 
 export type Channel = {
   /**
-   * Asks, and reads the answer. `read` throws (a zod error, any error) where the JSON is not what the contract
-   * says: that is `malformed`, neither asked again nor held against the partner's breaker, since one company's
-   * bad record must not shut the partner for all the others.
+   * Sends a request and parses the response with `read`, which throws if the JSON violates the contract. That
+   * failure is `malformed`. It is not retried and does not count towards the circuit breaker, since one
+   * company's bad record must not block all the others.
    */
   ask<T>(
     operation: string,
@@ -25,12 +25,12 @@ export type Channel = {
     work: (send: (exchange: Exchange) => Promise<Reply>) => Promise<PartnerResult<T>>,
   ): Promise<PartnerResult<T>>;
   state(): BreakerState;
-  /** Ends connections and timers; calls under way fail. */
+  /** Closes connections and timers. In-flight calls fail. */
   close(): Promise<void>;
 };
 
 export type ChannelDeps = ExchangeDeps & {
-  /** Where the partner says that it is well; any answer in time will do. */
+  /** The health check request. Any response within the timeout counts as healthy. */
   readonly health: Exchange;
   readonly metrics: PartnerMetrics;
   readonly onStateChange: (state: BreakerState) => void;
@@ -39,7 +39,10 @@ export type ChannelDeps = ExchangeDeps & {
 
 const tracer = trace.getTracer('lastro.partners');
 
-/** The reply that a recorded body was: only a 404 that is an answer carries its `codigo`. */
+/**
+ * Rebuilds a reply from recorded evidence. The status is inferred: only a "not found" 404 has the expected
+ * `codigo`.
+ */
 const replyAgain = (exchange: Exchange, { raw, sha256, receivedAt }: RecordedResult): Reply => {
   const json: unknown = JSON.parse(raw);
   const found = exchange.notFound === undefined || codeOf(json) !== exchange.notFound;
@@ -51,13 +54,19 @@ const holdsUnstorable = (value: unknown): boolean =>
     ? !isStorableText(value)
     : typeof value === 'object' && value !== null && Object.values(value).some(holdsUnstorable);
 
-/** A name that PostgreSQL can't keep would fail every job of its order. Only an escape can bring one in. */
+/**
+ * Rejects text that PostgreSQL cannot store, which would fail every job of its order. Such text can arrive
+ * only as a JSON escape.
+ */
 const refuseUnstorable = ({ raw, json }: Pick<Reply, 'raw' | 'json'>): void => {
   if (/\\u(?:0000|d[89a-f])/i.test(raw) && holdsUnstorable(json))
     throw new Error('text contains U+0000 or a lone surrogate');
 };
 
-/** One partner's line: guarded exchanges, read into answers, measured and traced. */
+/**
+ * Opens the channel to one partner: requests with retries and a circuit breaker, response parsing, metrics
+ * and tracing.
+ */
 export const openChannel = (deps: ChannelDeps, options: ResilienceOptions): Channel => {
   const { partner, metrics, health } = deps;
   const guard = openGuard(
@@ -114,7 +123,7 @@ export const openChannel = (deps: ChannelDeps, options: ResilienceOptions): Chan
 
   return {
     ask: async (operation, exchange, call, read) => {
-      // Evidence is read, not asked for: it is no call to the partner, and none of its figures.
+      // Replaying evidence does not call the partner, so it is not measured.
       if (call.recorded) return readAnswer(replyAgain(exchange, call.recorded), read);
       return measured(operation, call, async () => readAnswer(await send(exchange, call), read));
     },

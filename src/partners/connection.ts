@@ -35,7 +35,7 @@ export const sharedConnection = (
   auth: token === undefined ? undefined : { type: 'bearer', token },
 });
 
-/** Health checks of the built-in protocol. */
+/** Health check paths of the built-in protocol. */
 const healthPaths: Record<PartnerName, string> = {
   parameters: '/parametrizador/v1/saude',
   domains: '/dominios/v1/saude',

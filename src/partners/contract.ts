@@ -1,9 +1,9 @@
 import type { Fact, Group, Reservation, Rule, Source } from '../quorum/contract.ts';
 
 /**
- * What the desk knows of its partners, in the desk's own terms: English names, integer cents of BRL, half-open
- * `[from, to)` instants. How a bank's real service says it (Portuguese names, inclusive terms, decimal text) is
- * known to one adapter file each, and to nothing else.
+ * Lastro's internal types for partner data: English names, integer cents of BRL, and half-open `[from, to)`
+ * instants. Each service's own format (Portuguese names, inclusive terms, decimal text) is confined to its
+ * adapter file.
  */
 
 export const partnerNames = [
@@ -23,12 +23,12 @@ export type PartnerResult<T> = {
   /** The body exactly as received: `sha256` is the lower-case hex hash of its UTF-8 bytes. */
   readonly raw: string;
   readonly sha256: string;
-  /** RFC 3339, UTC: when the partner answered, also for an answer that comes from the cache. */
+  /** When the partner responded (RFC 3339, UTC). A cached response keeps its original time. */
   readonly receivedAt: string;
   readonly fromCache: boolean;
-  /** The address that answered, where the partner has a second one; undefined: it has one alone. */
+  /** The address that responded. Set only if the partner has a second address. */
   readonly address?: string;
-  /** Stored records answered alone, because the partner that completes them did not. */
+  /** True if the result has only stored records, because the partner that completes them did not respond. */
   readonly isPartial?: boolean;
 };
 
@@ -37,7 +37,7 @@ export type CallAccount = {
   readonly flow: 'request' | 'assembly' | 'simulation' | 'notification';
 };
 
-/** One whole call to a partner: waiting, attempts and retries. */
+/** A completed partner call, including queueing and retries. */
 export type FinishedCall = {
   readonly partner: PartnerName;
   /** `ok`, `cancelled`, or the reason of failure. */
@@ -49,13 +49,22 @@ export type FinishedCall = {
 export type Call = {
   /** Passed on as `X-Request-Id`. */
   readonly requestId: string;
-  /** For which area, and what for: costs and times are told by them. Absent where the answer is everybody's. */
+  /**
+   * The area and flow to which the call's cost and latency are attributed. Absent for data shared by all
+   * areas.
+   */
   readonly account?: CallAccount;
-  /** Ends the call early; its reason is thrown, not `PartnerUnavailable`. */
+  /** Aborts the call. The signal's reason is thrown instead of `PartnerUnavailable`. */
   readonly signal?: AbortSignal;
-  /** The companies that the question is about. A source with a contact per company prefers theirs. */
+  /**
+   * The companies that the query concerns. A source that stores contacts per company prefers those of these
+   * companies.
+   */
   readonly companies?: readonly string[];
-  /** An answer to this very question that was kept as evidence: it is read again, and nobody is asked. */
+  /**
+   * A response to this same query from the evidence. If set, it is parsed again and the partner is not
+   * called.
+   */
   readonly recorded?: RecordedResult;
 };
 
@@ -65,8 +74,9 @@ export type RecordedResult = Pick<PartnerResult<unknown>, 'raw' | 'sha256' | 're
 export type PartyType = 'company' | 'person';
 
 /**
- * `aval` on a title with a law of its own, such as the bank credit note (Lei 10.931/2004), binds the guarantor without
- * the spouse; a `fianca`, and an aval under the Civil Code alone, do not.
+ * The kind of guarantee. An `aval` on a title governed by its own law, such as the bank credit note (Lei
+ * 10.931/2004), binds the guarantor without the spouse's consent. A `fianca`, or an aval under the Civil Code
+ * alone, needs it.
  */
 export type Guarantee = 'fianca' | 'aval';
 
@@ -81,13 +91,16 @@ const powersWithAmount = new Set([
   'close_fx_contract',
 ]);
 
-/** Whether every act of a power is worth an amount, so that omitting it must not pass a ceiling. */
+/**
+ * Whether every act of a power involves an amount, in which case omitting the amount must not bypass a
+ * ceiling.
+ */
 export const hasAmount = (power: { key: string; hasAmount?: boolean | undefined }): boolean =>
   power.hasAmount === true || powersWithAmount.has(power.key);
 
 /** How a stored mandate's rules restrict one another, by the ids of rules and groups. */
 export type Precedence = {
-  /** Clauses in words that replace the other permitting rules for the acts that they cover. */
+  /** Ids of free-text clauses that replace the other permitting rules for the acts that they cover. */
   clauses: string[];
   /** The rules under which a group with sub-delegates may sign. `limitedGroup` is its copy with the rule's limits. */
   delegators: { group: string; rule: string; limitedGroup?: string }[];
@@ -99,7 +112,10 @@ export type Representative = {
   name: string;
   /** A company that signs through its own representatives, under the rules that are `for` it. */
   company?: true;
-  /** What was used of limits over a period (`usedCents`) is for the desk to say: null. */
+  /**
+   * The representative's reservations. `usedCents` is null here, because Lastro computes the usage of period
+   * limits.
+   */
   reservations: Reservation[];
 };
 
@@ -107,14 +123,14 @@ export type Representative = {
 export const withoutAlias = (document: string): string => document.slice(0, 14);
 
 /**
- * A company's powers for one act, in the quorum contract's form, except that **every person is named by CPF**
- * (memberships, `mandatory`, `notTogether`): `withPersonIds` puts opaque ids in their place before the engine,
- * whose contract forbids documents as ids. No representatives, groups and rules: the company has none registered.
+ * A company's powers for one act, in the quorum contract's form, except that **every person is identified by
+ * CPF** (memberships, `mandatory`, `notTogether`). `withPersonIds` substitutes opaque ids before the engine
+ * runs, because its contract forbids CPFs as ids. Empty lists mean that the company has nothing registered.
  */
 export type CompanyPowers = {
   company: string;
   power: string;
-  /** What the company is called; null: the partner does not say. */
+  /** The company's name, or null if the partner does not provide it. */
   name: string | null;
   representatives: Representative[];
   groups: Group[];
@@ -131,7 +147,7 @@ export type CompanyPowers = {
   isUnknown?: true;
   /** Stored mandates only: the CNPJ of the company whose record has each group, by the group's id. */
   grantors?: Record<string, string>;
-  /** Stored mandates only. */
+  /** How the rules restrict one another. Set only by stored mandates. */
   precedence?: Precedence;
 };
 
@@ -169,7 +185,7 @@ export type Approval = ApprovalTerms &
 export type ApprovalSource = {
   /** `parties` are CNPJs and CPFs. Newest first; a party without approvals is absent. */
   approvals(parties: readonly string[], call: Call): Promise<PartnerResult<Record<string, Approval[]>>>;
-  /** The representatives of stored mandates are looked up in Lastro's own database. */
+  /** True if the representatives of stored mandates are looked up in Lastro's own database. */
   storesPeople?: boolean;
 };
 
@@ -180,44 +196,61 @@ export type PersonContact = {
   name: string;
   email: string | null;
   phone: string | null;
-  /** null: the partner does not say. */
+  /** Whether the person is alive, or null if the partner does not say. */
   alive: boolean | null;
-  /** When the person has full civil capacity; null: does not have it. Absent: nothing is known against it. */
+  /**
+   * The instant from which the person has full civil capacity. null if they lack it; absent if no restriction
+   * is known.
+   */
   capableFrom?: string | null | undefined;
 };
 
-/** A person with what decides whether they sign for themselves. null: the partner does not know it. */
+/**
+ * A person's contact details and the civil data that determines whether they can sign for themselves. A null
+ * field is unknown to the partner.
+ */
 export type CivilRecord = PersonContact & {
   /** The first instants of the 16th and the 18th birthday. */
   birthdays: { sixteenth: string; eighteenth: string } | null;
   emancipated: boolean;
-  /** Apart from age. `assisted`: signs together with the assistants; `represented`: does not sign. */
+  /**
+   * Legal capacity, regardless of age. `assisted` signs together with the assistants, and `represented`
+   * cannot sign.
+   */
   capacity: 'full' | 'assisted' | 'represented' | null;
   /** CPFs of the parents, the guardian or the curator who sign with the person. */
   assistants: string[] | null;
-  /** `separate`: separation of property by pact; false also where the regime is not known. `spouse`: CPF. */
+  /**
+   * Marital status. `separate` is true for separation of property by prenuptial agreement, and false if the
+   * regime is unknown. `spouse` is a CPF.
+   */
   marriage: { married: false } | { married: true; separate: boolean; spouse: string | null } | null;
 };
 
-/** `accountAccess`: some open account of the company allows the person transactions; read-only does not count. */
+/**
+ * A person's status in the registry. `accountAccess` is true if they may make transactions on an open account
+ * of the company; read-only access does not count.
+ */
 export type RegistryOperator = { document: string; active: boolean; accountAccess: boolean };
 
 export type Notification = {
-  /** The partner sends a message once for each key, however often it is asked. */
+  /** The partner sends at most one message per key, however often it is called. */
   idempotencyKey: string;
   orderKey: string;
   areaId: string;
-  /** `quorum_missing`: to people of the company, who can mend what stands in the way of a quorum. */
+  /** The message type. `quorum_missing` goes to people at the company who can fix what prevents a quorum. */
   template: 'signature_requested' | 'order_refused' | 'quorum_missing' | 'order_withdrawn' | 'order_expired';
   /** The decision in pt-BR, as plain text that is ready to send. Absent for orders placed by releases up to 0.2. */
   message?: { subject: string; text: string };
-  /** Without a document: the mailbox of an area. */
+  /** The recipient. `document` is null for an area's mailbox. */
   recipient: Omit<PersonContact, 'document' | 'alive'> & { document: string | null };
   /** Why the order was refused. */
   reason?: string;
 };
 
-/** What became of a notification. `channel` as the partner names it: `email`, `sms`, … */
+/**
+ * The delivery status of a notification. `channel` is the partner's name for it, such as `email` or `sms`.
+ */
 export type Arrival = { id: string; arrived: boolean; channel: string | null; at: string };
 
 export type BreakerState = 'closed' | 'half_open' | 'open';

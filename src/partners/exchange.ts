@@ -8,7 +8,10 @@ import { readJsonText } from '../shared/json-text.ts';
 import type { PartnerName } from './contract.ts';
 import { PartnerUnavailable, type UnavailableReason } from './unavailable.ts';
 
-/** One request to a partner. `notFound`: the `codigo` of a 404 that is an answer; any other 404 is a failure. */
+/**
+ * One request to a partner. `notFound` is the `codigo` of the 404 that means "no such record". Any other 404
+ * is a failure.
+ */
 export type Exchange = {
   readonly method: 'GET' | 'POST';
   readonly path: string;
@@ -18,11 +21,14 @@ export type Exchange = {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Present for an adapter's request: the 4xx statuses that it reads itself. Its responses may be empty. */
   readonly allow?: readonly number[] | undefined;
-  /** The response is not read as JSON. */
+  /** Set to skip parsing the response as JSON. */
   readonly text?: boolean | undefined;
 };
 
-/** What came back, read as JSON but not yet checked against a contract. `found` is false on the 404 that is an answer. */
+/**
+ * A response parsed as JSON but not yet validated against a contract. `found` is false for a "no such record"
+ * 404.
+ */
 export type Reply = {
   readonly found: boolean;
   readonly status: number;
@@ -36,7 +42,7 @@ export type Reply = {
 /** The largest body that is read. The largest legitimate response (500 people, 200 rules) is about a tenth of it. */
 export const maxResponseBytes = 4 * 1024 * 1024;
 
-/** What `Retry-After` says in seconds; a date is not read. */
+/** Parses `Retry-After` from seconds into milliseconds. The date form is ignored. */
 const retryAfterMs = (headers: OutboundResponse['headers']): number | undefined => {
   const value = headers['retry-after'];
   const seconds = typeof value === 'string' && /^\d{1,5}$/.test(value) ? Number(value) : undefined;
@@ -64,11 +70,11 @@ const readJson = (
   if (!/^application\/(?:[\w.+-]+\+)?json\b/i.test(type)) throw malformed(`content type "${type}"`);
   if (!isUtf8(bytes)) throw malformed('bytes that are not UTF-8');
   const raw = Buffer.from(bytes).toString();
-  // Nothing that the reader says is in the text: it may quote the body, which may hold personal data.
+  // Do not put the parser's messages in the error: they may quote the body, which may contain personal data.
   const { value, violations, readable } = readJsonText(raw, { maxViolations: 1 });
   if (!readable) throw malformed(`${bytes.length} bytes that do not parse`);
   const [ambiguous] = violations;
-  // One reader takes the first of two members with one name, another the last: neither is what the partner says.
+  // Reject ambiguous JSON such as duplicate keys, since parsers disagree on which value wins.
   if (ambiguous) throw malformed(`ambiguous JSON value at ${ambiguous.pointer}`);
   return { json: value, raw };
 };
@@ -77,10 +83,13 @@ const readJson = (
 export const codeOf = (json: unknown): unknown =>
   typeof json === 'object' && json !== null && 'codigo' in json ? json.codigo : undefined;
 
-/** Statuses that say nothing about the question, whatever an adapter allows. */
+/** Statuses that are always failures, even if an adapter allows them. */
 const neverAnswers = [401, 407, 408];
 
-/** Sorts a response by its status. @throws PartnerUnavailable unless it is an answer */
+/**
+ * Classifies a response by its status and parses its body. @throws PartnerUnavailable unless it is a usable
+ * response
+ */
 export const classify = (
   partner: PartnerName,
   exchange: Exchange,
@@ -116,11 +125,14 @@ export const classify = (
 export type ExchangeDeps = {
   readonly partner: PartnerName;
   readonly http: HttpClient;
-  /** Paths are appended to it. */
+  /** Base URL to which request paths are appended. */
   readonly baseUrl: string;
 };
 
-/** A link to a next page must not lead the partner's credentials elsewhere. */
+/**
+ * Resolves a request's URL. An adapter must stay below the base URL, so that a next-page link cannot send the
+ * credentials elsewhere.
+ */
 const addressOf = ({ partner, baseUrl }: ExchangeDeps, { path, allow }: Exchange): string => {
   const address = path.startsWith('/') ? `${baseUrl.replace(/\/+$/, '')}${path}` : path;
   if (!allow || (URL.canParse(address) && isBelow(baseUrl, new URL(address)))) return address;
@@ -128,8 +140,8 @@ const addressOf = ({ partner, baseUrl }: ExchangeDeps, { path, allow }: Exchange
 };
 
 /**
- * Sends one request.
- * @throws PartnerUnavailable for everything that is not an answer; the reason of `signal` if it aborts
+ * Sends one request, without retries.
+ * @throws PartnerUnavailable for anything but a usable response; the reason of `signal` if it aborts
  */
 export const exchangeOnce = async (
   deps: ExchangeDeps,

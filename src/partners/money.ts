@@ -1,9 +1,9 @@
 import { z } from 'zod';
 
 /**
- * Cents of an amount in decimal text with a point (`"200000.00"`, `"0.5"`, `"7"`), never by way of a double.
- * Answers undefined where the text is no such amount, has a third decimal, or exceeds 2^53 − 2 cents (one cent
- * is added to an inclusive limit, and the result must still be an exact integer).
+ * Parses decimal text with a point (`"200000.00"`, `"0.5"`, `"7"`) into cents, without floating-point
+ * rounding. Returns undefined if the text is not such an amount, has a third decimal, or exceeds 2^53 − 2
+ * cents (one cent is added to inclusive limits, and the result must remain a safe integer).
  */
 export const centsOf = (text: string): number | undefined => {
   const match = /^(\d{1,14})(?:\.(\d{1,2}))?$/.exec(text);

@@ -10,7 +10,8 @@ const arrivalsSchema = z.object({
   notificacoes: z.array(
     z.object({
       notificacao_id: z.string(),
-      // A state that is new here says nothing of whether it arrived, and must not hide what became of the others.
+      // Treat an unknown status as still in transit, so that it does not invalidate the statuses of the other
+      // messages.
       situacao: z.enum(['enviada', 'entregue', 'devolvida']).catch('enviada'),
       canal: z.string().nullish(),
       em: z.iso.datetime({ offset: true }),

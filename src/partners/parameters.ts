@@ -9,7 +9,9 @@ const partyType = z
   .enum(['pessoa_juridica', 'pessoa_fisica'])
   .transform((name): PartyType => partyTypes[name]);
 
-/** The parametrizador's answer. Its limits of value are inclusive, like ours. */
+/**
+ * Response schema of the parameters service (parametrizador). Its amount limits are inclusive, like Lastro's.
+ */
 export const areaSchema = z
   .object({
     area_id: z.string().min(1),
@@ -25,7 +27,7 @@ export const areaSchema = z
       z.object({
         poder: z.string().min(1),
         consulta_poderes: z.boolean(),
-        // Where the parametrizador is silent, the guarantee that asks for more.
+        // Default to fiança, the guarantee with the stricter requirements.
         garantia: z.enum(['fianca', 'aval']).default('fianca'),
       }),
     ),
@@ -56,14 +58,14 @@ export const areaSchema = z
     name: area.nome_area,
     costCentre: area.centro_custo,
     active: area.ativa,
-    /** The `act.product` of the quorum contract; null where rules of any product apply. */
+    /** The `act.product` of the quorum contract, or null if the area has no specific product. */
     product: area.produto,
     platforms: area.plataformas,
     signatureMethods: area.meios_assinatura,
     requesterTypes: area.tipos_requisitante,
     /**
-     * The powers that the area may use. `consultsPowers` false: the request declares representatives and who signs.
-     * `guarantee`: what guarantors give by the act.
+     * The powers that the area may use. If `consultsPowers` is false, the request declares the
+     * representatives and signing rules. `guarantee` is the kind of guarantee that guarantors give.
      */
     powers: area.poderes.map(({ poder, consulta_poderes, garantia }) => ({
       power: poder,
@@ -72,27 +74,33 @@ export const areaSchema = z
     })),
     /** The power that a guarantor company needs; absent: `sign_guarantee`. */
     ...(area.poder_garantidor ? { guarantorPower: area.poder_garantidor } : {}),
-    /** Both limits are inclusive; null is open. `required`: an order without value is refused. */
+    /**
+     * Amount limits, both inclusive; null means no limit. If `required`, an order without an amount is
+     * rejected.
+     */
     amount: {
       required: area.valor.obrigatorio,
       minCents: area.valor.minimo,
       maxCents: area.valor.maximo,
     },
     guarantors: { min: area.garantidores.minimo, max: area.garantidores.maximo },
-    /** Most representatives that one request may declare. */
+    /** Maximum number of representatives that one request may declare. */
     maxRepresentatives: area.maximo_representantes,
-    /** Oldest powers or registry answer that may be used again; 0: always asked anew. */
+    /**
+     * Maximum age of a powers or registry response that may be reused. 0 means that it is always fetched
+     * again.
+     */
     evidenceMaxAgeSeconds: area.idade_maxima_evidencia_segundos,
     /** How long an order may stay undetermined before it fails with `undetermined`. */
     undeterminedLimitSeconds: area.limite_indeterminado_segundos,
     /** How long an order with quorum may await signatures before it expires; absent: it never expires. */
     ...(area.prazo_assinatura_segundos ? { signingLimitSeconds: area.prazo_assinatura_segundos } : {}),
     draftRetentionDays: area.retencao_rascunho_dias,
-    /** The legal term of the evidence of decided orders. */
+    /** Legal retention period for the evidence of decided orders. */
     evidenceRetentionDays: area.retencao_evidencia_dias,
     callbackAllowed: area.permite_callback,
     notifyParticipants: area.notifica_participantes,
-    /** Where the area is told of orders that were refused; null: it is not. */
+    /** E-mail address for notifying the area of refused orders, or null for none. */
     refusalEmail: area.email_recusas ?? null,
   }));
 

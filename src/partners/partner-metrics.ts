@@ -12,7 +12,10 @@ export type PartnerMetrics = {
 
 const gaugeValues: Record<BreakerState, number> = { closed: 0, half_open: 1, open: 2 };
 
-/** A process that no longer calls a partner must not keep its alert firing. */
+/**
+ * How long a rejection streak is reported, so that a process that no longer calls a partner does not keep its
+ * alert firing.
+ */
 const rejectionsKeptMs = 15 * 60_000;
 
 /** Registers the partners' metrics; names and units as in `docs/partners.md`. */

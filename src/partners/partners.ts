@@ -38,7 +38,7 @@ import { nullIfUnavailable, PartnerUnavailable, PartnerUnconfigured } from './un
 
 export { loadAdapters } from './adapters/load.ts';
 export { healthCheckOf, openProbe, partnerConnections } from './connection.ts';
-// The front door: what other capabilities may use is named here, once.
+// Entry point of the partners module: the exports that other modules may use.
 export type {
   BreakerState,
   Call,
@@ -68,29 +68,41 @@ export {
   withPersonIds,
 };
 
-/** The partners as the desk sees them. Every function throws `PartnerUnavailable` where no answer can be trusted. */
+/**
+ * The partner operations that orders use. Each throws `PartnerUnavailable` if there is no trustworthy
+ * response.
+ */
 export type Partners = {
-  /** null: the partner says that there is no such area. */
+  /** Returns an area's parameters, or null if the partner has no such area. */
   parameters(areaId: string, call: Call): Promise<PartnerResult<AreaParameters | null>>;
   domains(call: Call): Promise<PartnerResult<ReferenceData>>;
-  /** `company` is a CNPJ (14 characters, upper case), `power` a key of the domain. */
+  /**
+   * Returns a company's powers. `company` is a CNPJ (14 characters, upper case), and `power` is a key from
+   * the reference data.
+   */
   powers(input: { company: string; power: string }, call: Call): Promise<PartnerResult<CompanyPowers>>;
-  /** Contacts of those whom the partner knows, in any order; who is unknown is absent. */
+  /** Returns people's contact details, in any order. Unknown people are omitted. */
   people(documents: readonly string[], call: Call): Promise<PartnerResult<PersonContact[]>>;
   /**
-   * Those who sign for themselves, and with them their spouses and assistants, in any order; who is unknown is absent.
-   * Never from the cache: it decides.
+   * Returns the civil records of people who sign for themselves, and of their spouses and assistants, in any
+   * order. Unknown people are omitted. Never cached, because the verdict depends on it.
    */
   civilRecords(documents: readonly string[], call: Call): Promise<PartnerResult<CivilRecord[]>>;
-  /** One operator for each document, in the order asked; one that the registry lacks is inactive, without access. */
+  /**
+   * Returns one operator per document, in input order. Someone missing from the registry is inactive and has
+   * no access.
+   */
   registry(
     input: { company: string; documents: readonly string[] },
     call: Call,
   ): Promise<PartnerResult<RegistryOperator[]>>;
-  /** What companies are called, in any order; one that is unknown is absent. */
+  /** Returns company names, in any order. Unknown companies are omitted. */
   companies(documents: readonly string[], call: Call): Promise<PartnerResult<CompanyName[]>>;
   notify(input: Notification, call: Call): Promise<PartnerResult<{ id: string; channel: string | null }>>;
-  /** Of notifications, by the partner's ids: those of which it is known by now whether they arrived. */
+  /**
+   * Returns the delivery status of notifications, by the partner's ids. Those whose status is still unknown
+   * are omitted.
+   */
   arrivals(ids: readonly string[], call: Call): Promise<PartnerResult<Arrival[]>>;
 };
 
@@ -99,38 +111,47 @@ export type PartnersDeps = {
   readonly adapters?: Adapters | undefined;
   /** Base address of the partners that are not in `connections`. */
   readonly baseUrl?: string | undefined;
-  /** Asked in its place, with the same token, while a partner's breaker is open. */
+  /** Fallback for `baseUrl`, used with the same token while a partner's breaker is open. */
   readonly secondUrl?: string | undefined;
   /** Sent as bearer token. */
   readonly token?: string | undefined;
-  /** Longest wait for one attempt. A timeout is not asked again; quick failures are, twice. */
+  /** Timeout of one attempt. Timeouts are not retried; fast failures are retried twice. */
   readonly timeoutMs: number;
-  /** Second cache level, shared by processes. */
+  /** URL of the Redis used as a second cache level, shared between processes. */
   readonly redisUrl?: string | undefined;
   readonly metrics: Registry;
   readonly log: Pick<Logger, 'info' | 'warn'>;
-  /** Told when a breaker opens, tries and closes; `closed` is the moment to wake what waits for the partner. */
+  /**
+   * Called on each circuit breaker state change. On `closed`, orders that wait for the partner can be
+   * resumed.
+   */
   readonly onStateChange?: (partner: PartnerName, state: BreakerState) => void;
-  /** Told of each call that was made; answers from cache or evidence are none. */
+  /** Called after each partner call, but not for responses served from the cache or evidence. */
   readonly onCall?: (call: FinishedCall) => void;
-  /** When an event last said that something changed at a partner, of one of them. Absent: partners send no events. */
+  /**
+   * Returns the time of a partner's latest change event for any of the documents. Absent if partners send no
+   * events.
+   */
   readonly changedAt?:
     | ((partner: PartnerName, documents: readonly string[]) => Promise<Date | null>)
     | undefined;
-  /** Departures from the defaults of `resilience.ts`, for tests and for partners that need it. */
+  /** Overrides for the defaults in `resilience.ts`. */
   readonly resilience?: Omit<ResilienceOptions, 'timeoutMs'> | undefined;
 };
 
 export type OpenPartners = Partners & {
   /** Each breaker's state in this process. */
   states(): Readonly<Record<PartnerName, BreakerState>>;
-  /** Ends connections, timers and caches; calls under way fail. */
+  /** Closes connections, timers and caches. In-flight calls fail. */
   close(): Promise<void>;
 };
 
 const minute = 60_000;
 
-/** Standards, keys and contacts change by the day; powers and operators decide, so they are always asked anew. */
+/**
+ * Parameters, reference data, contacts and names change rarely, so they are cached. Powers and operators
+ * determine verdicts, so they never are.
+ */
 const cacheRules = {
   parameters: {
     partner: 'parameters',
@@ -143,7 +164,10 @@ const cacheRules = {
   companies: { partner: 'registry', ttlMs: 60 * minute, graceMs: 24 * 60 * minute },
 } as const satisfies Record<string, CacheRule & { partner: PartnerName }>;
 
-/** A channel with sockets of its own: a partner that hangs must not take those of the others. */
+/**
+ * Opens a channel with its own socket pool, so that a hanging partner cannot exhaust the sockets of the
+ * others.
+ */
 const openAddress = (
   deps: PartnersDeps,
   metrics: PartnerMetrics,
@@ -161,7 +185,7 @@ const openAddress = (
       ),
       health: healthCheckOf(partner, connection),
       onCall: deps.onCall,
-      // The partner's state is that of its first address.
+      // Only the first address reports the partner's breaker state.
       metrics: isSecond ? { ...metrics, breakerState: () => {} } : metrics,
       onStateChange: (state) => {
         const address = isSecond ? 'second' : 'first';
@@ -241,11 +265,11 @@ const builtIn: {
   arrivals: (channel, { ids }, call) => fetchArrivals(channel, ids, call),
 };
 
-/** A value for each partner. */
+/** Builds a record with one value per partner. */
 const forEachPartner = <T>(make: (partner: PartnerName) => T): Record<PartnerName, T> =>
   Object.fromEntries(partnerNames.map((partner) => [partner, make(partner)])) as Record<PartnerName, T>;
 
-/** Opens the partners of a bank. Nothing is asked until the first call. */
+/** Creates the partner clients. No request is sent until the first call. */
 export const openPartners = (deps: PartnersDeps): OpenPartners => {
   const metrics = partnerMetrics(deps.metrics);
   const cache = openResponseCache({ redisUrl: deps.redisUrl, metrics, log: deps.log });
@@ -263,7 +287,10 @@ export const openPartners = (deps: PartnersDeps): OpenPartners => {
     const channel = channels[partnerOf[operation]];
     return adapter ? callAdapter(channel, adapter, input, call) : builtIn[operation](channel, input, call);
   };
-  /** `documents`: what the question is about, which events name too. */
+  /**
+   * Calls an operation through the cache. `documents` are the query's subjects, used for the cache key and
+   * for invalidation by events.
+   */
   const cached = <Name extends keyof typeof cacheRules>(
     operation: Name,
     input: Input<Name>,

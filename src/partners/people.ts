@@ -45,12 +45,12 @@ export const fetchPeople = (
     call,
     ({ json }) => {
       const asked = new Set(documents);
-      // Nobody may be notified who is not a party of the order.
+      // Drop people who were not requested, so that nobody outside the order is notified.
       return peopleSchema.parse(json).filter(({ document }) => asked.has(document));
     },
   );
 
-/** A term that is new here is a fact that is not known: a person looks at it. */
+/** An enum schema that reads unrecognised values as null (unknown), which sends the order to review. */
 const known = <const Names extends readonly [string, ...string[]]>(names: Names) =>
   z.enum(names).nullish().catch(null);
 
@@ -74,7 +74,10 @@ const civilSchema = z.object({ pessoas: z.array(civil) });
 
 const capacities = { plena: 'full', assistida: 'assisted', representada: 'represented' } as const;
 
-/** Who is born on 29 February comes of age on 1 March where the year has no such day (Lei 810/1949, art. 3). */
+/**
+ * Returns the date on which a person reaches an age. A 29 February birthday falls on 1 March in non-leap
+ * years (Lei 810/1949, art. 3).
+ */
 const birthday = (born: string, age: number): string => {
   const date = `${Number(born.slice(0, 4)) + age}${born.slice(4)}`;
   return isLocalDate(date) ? date : `${date.slice(0, 4)}-03-01`;
@@ -82,7 +85,7 @@ const birthday = (born: string, age: number): string => {
 
 const civilRecordOf = (given: z.output<typeof civil>): CivilRecord => {
   const { cpf, data_nascimento: born, estado_civil: status, regime_bens: regime } = given;
-  // Nobody assists or marries themselves: a record that says so does not say who it is.
+  // If a record lists the person as their own assistant or spouse, treat that relative as unknown.
   const assistants = given.assistentes?.includes(cpf) ? null : given.assistentes;
   const spouse = given.conjuge === cpf ? null : given.conjuge;
   return {

@@ -1,11 +1,17 @@
 import type { Group, Rule } from '../quorum/contract.ts';
 import { isDocumentNumber } from '../quorum/quorum.ts';
 
-/** Where groups and rules name people, and where they name one another. */
+/**
+ * Fields of groups and rules that refer to people (`people`), and to groups, rules or alternatives
+ * (`others`).
+ */
 const people = new Set(['person', 'mandatory', 'notTogether', 'for']);
 const others = new Set(['id', 'group']);
 
-/** The same value with other texts; `key`: of the member that a text stands in, or the list around it. */
+/**
+ * Recursively maps every string in a value. `key` is the name of the field that holds the string or its
+ * array.
+ */
 const changed = (value: unknown, change: (text: string, key: string) => string, key = ''): unknown => {
   if (typeof value === 'string') return change(value, key);
   if (Array.isArray(value)) return value.map((item) => changed(item, change, key));
@@ -16,10 +22,11 @@ const changed = (value: unknown, change: (text: string, key: string) => string, 
 };
 
 /**
- * Puts opaque ids in the place of documents, as the quorum contract asks: of every person (memberships, `mandatory`,
- * `notTogether`), and of groups, rules and alternatives whose own id reads as a CPF or CNPJ, as one in a hundred
- * numbers of eleven digits does. Pure; `idOf` must give different ids for different documents. What is declared in a
- * request may have any form: it is for the contract's reader to refuse.
+ * Replaces CPFs and CNPJs with opaque ids, as the quorum contract requires. This covers every person
+ * (memberships, `mandatory`, `notTogether`), and any group, rule or alternative whose id happens to be a
+ * valid CPF or CNPJ, as one in a hundred 11-digit numbers is. Pure; `idOf` must return different ids for
+ * different documents. Accepts any shape, because declared rules are validated later by the contract's
+ * parser.
  */
 export const withPersonIds = (
   { groups, rules }: { groups: readonly unknown[]; rules: readonly unknown[] },

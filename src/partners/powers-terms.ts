@@ -4,28 +4,28 @@ import { endOfDay, isLocalDate, startOfDay } from '../shared/local-days.ts';
 import { amount } from './money.ts';
 
 /**
- * The powers service's terms, read into the quorum contract's. Its terms are inclusive and local ("válida até
- * 2026-12-31", "até 200000.00"), the contract's are half-open instants and cents.
+ * Converts the powers service's format to the quorum contract's. The service uses inclusive local dates and
+ * amounts ("válida até 2026-12-31", "até 200000.00"); the contract uses half-open ranges of instants and
+ * cents.
  *
- * What restricts is read strictly: a reservation or rule with a field that is not known here may restrict in a
- * way that is not known here, so it becomes one that a person must look at (`other`, coverage `unknown`)
- * instead of being read without that field.
+ * Restrictions are parsed strictly. An unknown field in a reservation or rule might restrict it, so the item
+ * is marked for review (kind `other`, coverage `unknown`) instead of being read without that field.
  */
 
 const openDate = z.string().refine(isLocalDate, 'expected a date such as "2026-12-31"').nullish();
 const keys = z.array(z.string().min(1)).default([]);
 
-/** Dates with which old systems say "always" and "never ends". */
+/** Sentinel dates that legacy systems use for "no start" and "no end". */
 const sinceEver = '0001-01-01';
 const forEver = '9999-12-31';
 
 type Open<T> = T | null | undefined;
 
-/** Both ends are included; an open one has no order. */
+/** Whether an inclusive range is in order. A range with an open end always is. */
 const isOrdered = <T extends string | number>(first: Open<T>, last: Open<T>): boolean =>
   first == null || last == null || first <= last;
 
-/** `[start of the first day, start of the day after the last)`. */
+/** Converts inclusive local dates to `[start of the first day, start of the day after the last)`. */
 export const validityOf = (
   first: Open<string>,
   last: Open<string>,
@@ -34,7 +34,7 @@ export const validityOf = (
   to: last && last !== forEver ? endOfDay(last) : null,
 });
 
-/** Cents from the first to the last as `[minCents, maxCents)`. */
+/** Converts an inclusive range of cents to the half-open `[minCents, maxCents)`. */
 export const bandOf = (
   first: Open<number>,
   last: Open<number>,
@@ -64,7 +64,7 @@ const periods = {
 const reservationSchema = z.discriminatedUnion('tipo', [
   z
     .strictObject({ tipo: z.literal('limite_valor'), valor_maximo: amount, ...scope, ...note })
-    // Inclusive on both sides: "até 100000.00" is allowed, and `maxCents` blocks what is more than that.
+    // Both formats are inclusive: "até 100000.00" allows that amount, and `maxCents` blocks only higher ones.
     .transform(
       (given): Reservation => ({ kind: 'value_limit', maxCents: given.valor_maximo, ...scopeOf(given) }),
     ),
@@ -109,7 +109,9 @@ const reservationSchema = z.discriminatedUnion('tipo', [
     .transform((given): Reservation => ({ kind: 'other', text: given.texto, ...scopeOf(given) })),
 ]);
 
-/** A reservation; one that can't be read for certain is `other`, for any act. */
+/**
+ * Parses a reservation. One that cannot be read with certainty becomes kind `other` and applies to every act.
+ */
 export const readReservation = (given: Record<string, unknown>): Reservation => {
   const parsed = reservationSchema.safeParse(given);
   if (parsed.success) return parsed.data;
@@ -133,7 +135,10 @@ export const groupSchema = z.object({
         ...named,
         desde: openDate,
         ate: openDate,
-        /** What follows the term: directors of an S.A. stay until their successors are invested (Lei 6.404, art. 150, § 4). */
+        /**
+         * Extension after the term: directors of an S.A. stay until their successors take office (Lei 6.404,
+         * art. 150, § 4).
+         */
         prorrogacao: z.enum(['em_vigor', 'a_confirmar']).nullish(),
         prorrogacao_ate: openDate,
         /** Shares or quotas. */
@@ -143,7 +148,7 @@ export const groupSchema = z.object({
           .strictObject({ grupo: z.string(), ...named })
           .refine(isNamedOnce, namedOnce)
           .nullish(),
-        /** Limits of this instrument alone. */
+        /** Reservations that apply only to this membership. */
         ressalvas: z.array(z.record(z.string(), z.unknown())).nullish(),
       })
       .refine(isNamedOnce, namedOnce)
@@ -176,7 +181,7 @@ const joined = (person: string, terms: Term[]): Membership[] => {
         Object.assign(last, { to: term.to, extension: term.extension });
     } else result.push({ ...term });
   }
-  // Only what ends can go on after its end.
+  // Only a term with an end date can have an extension.
   return result.map(({ extension, grant, ...term }) => ({
     person,
     ...term,
@@ -272,8 +277,8 @@ const ruleSchema = z
   .refine(({ efeito, salvo }) => efeito === 'veda' || salvo.length === 0)
   .transform((given): Rule => {
     const permits = given.efeito === 'permite';
-    // A forbidding rule with combinations forbids some of them only, and a permitting one without any says
-    // nothing: neither has a form in the contract, so somebody has to read them.
+    // The contract cannot express a forbidding rule with combinations (a partial prohibition) or a permitting
+    // rule without any, so both need a review.
     const readable = given.leitura === 'completa' && permits === given.combinacoes.length > 0;
     return {
       id: given.id,
@@ -296,9 +301,9 @@ const ruleSchema = z
 const ruleHeadSchema = z.object({ id: z.string().min(1), versao: z.int().min(0) });
 
 /**
- * A rule; one that can't be read for certain has coverage `unknown` and applies to the power asked for without
- * further conditions. Where not even its effect is known it counts as forbidding, the more careful reading.
- * @throws where it has no id and version.
+ * Parses a rule. One that cannot be read with certainty gets coverage `unknown` and applies unconditionally
+ * to the requested power. If its effect is also unknown, it is treated as forbidding, the safer choice.
+ * @throws if the rule has no id or version
  */
 export const readRule = (given: Record<string, unknown>, askedPower: string): Rule => {
   const parsed = ruleSchema.safeParse(given);

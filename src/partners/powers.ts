@@ -39,7 +39,7 @@ const powersSchema = z.object({
       }),
     )
     .default([]),
-  /** What the service itself could not reach when it answered. */
+  /** The sources that the service itself could not reach. */
   fontes_indisponiveis: z.array(z.enum(['grupos', 'regras'])).default([]),
 });
 
@@ -49,7 +49,7 @@ const assertDistinct = (what: string, ids: readonly string[]): void => {
   if (new Set(ids).size !== ids.length) throw new Error(`duplicate entry in ${what}`);
 };
 
-/** Refuses an answer that contradicts itself: nobody can say which half of it is wrong. */
+/** Throws if a response is internally inconsistent, since there is no way to tell which part is wrong. */
 export const assertConsistent = ({ representatives, groups, rules }: CompanyPowers): void => {
   const documents = representatives.map(({ document }) => document);
   assertDistinct('representantes', documents);
@@ -72,7 +72,10 @@ export const assertConsistent = ({ representatives, groups, rules }: CompanyPowe
   }
 };
 
-/** Where the groups could not be reached, the rules still name them: empty ones stand in, never to be counted. */
+/**
+ * If the groups source was unavailable, returns empty placeholders for the groups that rules refer to. They
+ * are never counted.
+ */
 const standIns = (
   groups: readonly Group[],
   rules: readonly Rule[],
@@ -85,8 +88,8 @@ const standIns = (
     : [];
 
 /**
- * Reads an answer of the powers service into the quorum contract's form, people named by CPF.
- * @throws where it is not what the contract says, contradicts itself or is about something else.
+ * Converts a powers service response to the quorum contract's form, with people identified by CPF.
+ * @throws if the response violates the contract, is inconsistent, or is for another company or power
  */
 export const readPowers = (json: unknown, asked: { company: string; power: string }): CompanyPowers => {
   const given = powersSchema.parse(json);

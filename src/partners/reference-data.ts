@@ -5,7 +5,7 @@ import type { Call, PartnerResult } from './contract.ts';
 const entry = { ativo: z.boolean().default(true) };
 const key = z.string().min(1);
 
-/** The valid keys, under the column names of the bank's data models. */
+/** Response schema of the reference data (the valid keys). Field names follow the bank's data models. */
 export const referenceDataSchema = z
   .object({
     plataformas: z.array(
@@ -40,7 +40,10 @@ export const referenceDataSchema = z
       .map((power) => ({
         key: power.poder_id,
         name: power.nome_poder,
-        /** An order without an amount passes no ceiling. */
+        /**
+         * Set if the power always involves an amount, so that an order cannot bypass a ceiling by omitting
+         * it.
+         */
         ...(power.tem_valor ? { hasAmount: true } : {}),
       })),
   }));

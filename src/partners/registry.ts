@@ -9,7 +9,10 @@ const account = z.object({
   acesso: z.enum(['transacao', 'consulta']),
 });
 
-/** The name of an individual entrepreneur ends with their CPF, which is nobody else's business. */
+/**
+ * A company name with any trailing CPF removed. The names of individual entrepreneurs end with their CPF,
+ * which is personal data.
+ */
 export const companyName = z
   .string()
   .nullish()
@@ -30,8 +33,9 @@ const registrySchema = z.object({
 const missing = (document: string): RegistryOperator => ({ document, active: false, accountAccess: false });
 
 /**
- * Reads who may act in the channel. An operator's account counts when it is open, is the company's own (an
- * operator of two companies must not carry access from one to the other) and allows transactions.
+ * Parses the registry's operators for a company. An account counts only if it is open, allows transactions
+ * and belongs to this company, so that an operator of two companies cannot carry access from one to the
+ * other.
  */
 export const readRegistry = (
   json: unknown,

@@ -16,29 +16,34 @@ import { unlessAborted } from '../platform/concurrency.ts';
 import type { BreakerState, PartnerName } from './contract.ts';
 import { PartnerUnavailable, type UnavailableReason } from './unavailable.ts';
 
-/** How hard a partner is asked. The defaults suit a service that answers in tens of milliseconds. */
+/**
+ * Timeout, retry, circuit breaker and bulkhead options for a partner. The defaults suit a service that
+ * responds in tens of milliseconds.
+ */
 export type ResilienceOptions = {
   readonly timeoutMs: number;
-  /** Further attempts after the first. */
+  /** Number of retries after the first attempt. */
   readonly retries?: number;
-  /** Mean wait before the first further attempt; each one doubles it, with decorrelated jitter. */
+  /** Mean delay before the first retry. It doubles for each retry, with decorrelated jitter. */
   readonly retryDelayMs?: number;
-  /** Failures in a row that open the breaker. */
+  /** Number of consecutive failures that open the circuit breaker. */
   readonly breakAfter?: number;
-  /** How long an open breaker asks nobody; then one call tries. */
+  /** How long the breaker stays open before it allows one trial call. */
   readonly halfOpenAfterMs?: number;
-  /** Calls at the partner at once; the next `queue` ones wait, further ones are refused. */
+  /** Maximum concurrent calls. Up to `queue` more wait, and the rest are rejected. */
   readonly concurrency?: number;
   readonly queue?: number;
 };
 
 export const defaultConcurrency = 64;
 
-/** One attempt; `signal` ends it. It throws `PartnerUnavailable` for what the partner did wrong. */
+/** One attempt at a call, aborted by `signal`. It throws `PartnerUnavailable` for partner failures. */
 type Attempt<T> = (signal: AbortSignal) => Promise<T>;
 
 export type Guard = {
-  /** Attempts as often as it helps. @throws PartnerUnavailable, or the caller's reason when it gave up. */
+  /**
+   * Runs an attempt, retrying transient failures. @throws PartnerUnavailable, or the abort reason of `caller`
+   */
   run<T>(attempt: Attempt<T>, caller: AbortSignal | undefined): Promise<T>;
   state(): BreakerState;
   close(): void;
@@ -46,17 +51,20 @@ export type Guard = {
 
 export type GuardDeps = {
   readonly partner: PartnerName;
-  /** Asked while the breaker is open, so that it closes again also when no order needs the partner. */
+  /**
+   * Health check that runs while the breaker is open, so that it can close even if no order calls the
+   * partner.
+   */
   readonly probe: Attempt<unknown>;
   readonly onRetry: () => void;
   readonly onStateChange: (state: BreakerState) => void;
 };
 
-// Asking again helps where the failure is likely to be that of one moment or one machine of the partner. A
-// partner that is slow is not asked again at once: that would triple its load, and the job comes back anyway.
+// Retry failures that are probably transient or limited to one of the partner's machines. Timeouts are not
+// retried: that would triple a slow partner's load, and the job is retried anyway.
 const worthRetrying = new Set<UnavailableReason>(['connection', 'server_error', 'malformed']);
 
-// `rejected` is an answer to our mistake, given by a partner that is well.
+// `rejected` does not count towards the breaker: the partner is healthy, and the request was wrong.
 const countsAgainstPartner = new Set<UnavailableReason>([
   'timeout',
   'connection',
@@ -77,7 +85,8 @@ const isReason = (error: unknown, reasons: ReadonlySet<UnavailableReason>): bool
 
 const openBreaker = (breakAfter: number, halfOpenAfterMs: number) => {
   const breaker = circuitBreaker(
-    // An abandoned test call says nothing about the partner: without this, cockatiel would close the breaker.
+    // Count an aborted half-open trial call as a failure. It proves nothing about the partner, but cockatiel
+    // would close the breaker.
     handleWhen(
       (error) =>
         isReason(error, countsAgainstPartner) ||
@@ -88,9 +97,12 @@ const openBreaker = (breakAfter: number, halfOpenAfterMs: number) => {
   return breaker;
 };
 
-/** Runs `attempt` under the time limit; a limit that passes is `timeout`, a caller that gives up is not. */
+/**
+ * Runs an attempt with a timeout. An expired timeout fails as `timeout`; an abort by the caller is rethrown
+ * unchanged.
+ */
 const limited = (partner: PartnerName, timeoutMs: number) => {
-  // Aggressive: an attempt that does not heed its signal must not hold the order up.
+  // Use the aggressive strategy, so that an attempt that ignores its signal cannot delay the order.
   const limit = timeout(timeoutMs, { strategy: TimeoutStrategy.Aggressive, abortOnReturn: false });
   return async <T>(attempt: Attempt<T>, caller?: AbortSignal): Promise<T> => {
     try {
@@ -105,9 +117,9 @@ const limited = (partner: PartnerName, timeoutMs: number) => {
 };
 
 /**
- * One partner's way out: bulkhead around retry around breaker around the time limit of one attempt.
- * The breaker is inside the retry, so each attempt counts, and an open one ends the retries at once; the
- * bulkhead is outside, so that calls that wait for a retry count as calls too.
+ * Creates a partner's resilience policy. From the outside in: bulkhead, retry, circuit breaker, per-attempt
+ * timeout. The breaker is inside the retry, so each attempt counts and an open breaker stops retries
+ * immediately. The bulkhead is outermost, so calls waiting to retry still occupy a slot.
  */
 export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard => {
   const { partner } = deps;
@@ -129,8 +141,8 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
   let probe: NodeJS.Timeout | undefined;
   const armProbe = (): void => {
     clearTimeout(probe);
-    // Up to a fifth later at random: many processes must not all knock in the same instant. A probe that fails
-    // opens the breaker again, and that arms the next one.
+    // Add up to 20% jitter, so that processes do not all probe at once. A failed probe reopens the breaker,
+    // which schedules the next probe.
     const later = halfOpenAfterMs * (1 + Math.random() / 5);
     probe = setTimeout(() => void breaker.execute(() => attemptOnce(deps.probe)).catch(() => {}), later);
     probe.unref();
@@ -147,7 +159,8 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
   return {
     run: async (attempt, caller) => {
       try {
-        // While one call tries whether the partner is back, the breaker has the others wait for it, whatever their signals.
+        // During a half-open trial call, the breaker makes other calls wait and ignores their signals, so
+        // handle aborts here.
         const answer = calls.execute(() => guarded.execute(() => attemptOnce(attempt, caller)), caller);
         return await unlessAborted(answer, caller);
       } catch (error) {

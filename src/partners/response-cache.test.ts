@@ -121,7 +121,7 @@ describe('the cache of answers', () => {
     await expect(cache.get(long, 'k', { ...call, signal }, () => delay(5).then(down))).rejects.toThrow(
       'left',
     );
-    // A rejection that nobody handles would end the process, and fails the run of the tests.
+    // Wait for the load to fail: an unhandled rejection would fail the test run.
     await delay(50);
   });
 
@@ -133,7 +133,7 @@ describe('the cache of answers', () => {
   });
 });
 
-/** Enough of Redis for a cache: SET and GET of strings, everything else is answered with OK. */
+/** Starts a minimal fake Redis that supports SET and GET of strings, and replies OK to other commands. */
 const startRedis = async (): Promise<{ url: string; stored: Map<string, string> }> => {
   const stored = new Map<string, string>();
   const sockets = new Set<Socket>();

@@ -9,27 +9,29 @@ import type { Call, PartnerResult } from './contract.ts';
 import type { PartnerMetrics } from './partner-metrics.ts';
 
 export type CacheRule = {
-  /** Milliseconds for which an answer is as good as a new one. */
+  /** How long a response stays fresh, in milliseconds. */
   readonly ttlMs: number;
-  /** How long after that it may stand in for a partner that fails or is slow. */
+  /**
+   * How long after expiry a stale response may be served if the partner fails or is slow, in milliseconds.
+   */
   readonly graceMs: number;
   /** Personal data stays in this process's memory and is not copied to Redis. */
   readonly personal?: boolean;
-  /** Which values may be kept; default all. "There is none" should not outlive the next question. */
+  /** Selects the values to cache (default: all). Use it to avoid caching "not found". */
   readonly keeps?: (value: unknown) => boolean;
 };
 
-/** When events last said that an answer is out of date; null: none did. */
+/** Returns the time of the latest event that invalidated a response, or null. */
 export type ChangedAt = () => Promise<Date | null>;
 
 /** A cache of partner responses. */
 export type ResponseCache = {
   /**
-   * The answer under `key`, or else `load`'s. At most one load of a key is under way in this process: whoever
-   * comes meanwhile gets its outcome, a failure included, so that a thousand orders that wait for a dead partner
-   * wait for one time limit and not for a thousand in a row.
+   * Returns the response cached under `key`, or else calls `load`. Concurrent callers in this process share
+   * one load and its outcome, including a failure, so a thousand orders wait for one timeout instead of a
+   * thousand in a row.
    *
-   * An answer from before `changedAt` has expired.
+   * A response received before `changedAt` counts as expired.
    */
   get<T>(
     rule: CacheRule,
@@ -41,18 +43,21 @@ export type ResponseCache = {
   close(): Promise<void>;
 };
 
-/** How long a slow load is waited for where an expired answer is at hand; then it goes on in the background. */
+/**
+ * How long to wait for a load if a stale response is available. After that, the load continues in the
+ * background.
+ */
 const slowMs = 500;
 
-/** A key that does not spell out documents, for stores that others may look into. */
+/** Hashes a cache key, so that CPFs and CNPJs are not visible in shared stores. */
 export const keyOf = (...parts: string[]): string =>
   createHash('sha256').update(parts.join('\n')).digest('base64url');
 
-/** Connects to Redis in the background, and says once when it goes and once when it is back. */
+/** Connects to Redis in the background, and logs one warning per outage. */
 const openRedis = (url: string, log: Pick<Logger, 'warn'>): Redis => {
   const redis = new Redis(url, {
-    // A Redis that is away or hangs costs a quarter of a second, and then nothing for as long as
-    // `l2CircuitBreakerDuration` keeps it out of the way.
+    // An unavailable or hanging Redis delays one lookup by 250 ms, and is then skipped for
+    // `l2CircuitBreakerDuration`.
     commandTimeout: 250,
     maxRetriesPerRequest: 1,
     connectTimeout: 1_000,
@@ -69,7 +74,7 @@ const openRedis = (url: string, log: Pick<Logger, 'warn'>): Redis => {
   return redis;
 };
 
-/** bentocache wraps what a load throws, sometimes twice. */
+/** Unwraps a load's error, which bentocache wraps once or twice. */
 const original = (error: unknown): unknown => {
   let current = error;
   while (current instanceof Error && 'code' in current && current.code === 'E_FACTORY_ERROR') {
@@ -150,11 +155,12 @@ export const openResponseCache = (deps: {
       load: (call: Call) => Promise<PartnerResult<T>>,
       changedAt?: ChangedAt,
     ) => {
-      // What is read again from evidence must not be taken for the newest, nor be mixed with it.
+      // Replayed evidence bypasses the cache, so that it is never confused with a current response.
       if (call.recorded) return load(call);
       let answer = pending.get(key) as Promise<PartnerResult<T>> | undefined;
       if (!answer) {
-        // Without the caller's signal: others wait for the same load. Who asks first bears its cost.
+        // Omit the caller's signal, because other callers share this load. Its cost is attributed to the
+        // first caller.
         const loadForAll = () => load({ requestId: call.requestId, account: call.account });
         answer = look(rule, key, loadForAll, changedAt)
           .catch((error: unknown) => {

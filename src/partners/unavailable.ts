@@ -4,11 +4,15 @@ import { jsonPointer } from '../shared/json-pointer.ts';
 import type { PartnerName } from './contract.ts';
 
 /**
- * Why there is no answer:
- * `timeout` no whole answer in time · `connection` refused, reset, cut body · `server_error` 5xx ·
- * `malformed` not what the contract says (HTML, bad JSON, wrong shape, contradictions, over the size cap) ·
- * `throttled` 429 · `rejected` other 4xx: our credentials or request are wrong, someone must act ·
- * `circuit_open` not asked, it failed too often just now · `overloaded` not asked, too many calls are waiting here.
+ * Why a partner call failed:
+ * - `timeout`: no complete response in time
+ * - `connection`: refused, reset, or truncated body
+ * - `server_error`: 5xx
+ * - `malformed`: violates the contract (HTML, bad JSON, wrong shape, inconsistent, too large)
+ * - `throttled`: 429
+ * - `rejected`: other 4xx; the credentials or the request are wrong and must be fixed
+ * - `circuit_open`: not sent, because of recent consecutive failures
+ * - `overloaded`: not sent, because too many calls are queued in this process
  */
 export type UnavailableReason =
   | 'timeout'
@@ -21,13 +25,13 @@ export type UnavailableReason =
   | 'overloaded';
 
 /**
- * A partner gave no answer that may be used. It is always a technical failure: a business answer ("no such
- * area", "no representatives") is a value, so nobody can mistake one for the other.
+ * A partner gave no usable response. This is always a technical failure. Business results ("no such area",
+ * "no representatives") are returned as values, so the two cannot be confused.
  */
 export class PartnerUnavailable extends Error {
   readonly partner: PartnerName;
   readonly reason: UnavailableReason;
-  /** When the partner (429, 503) or the breaker says that asking again makes sense. */
+  /** Suggested delay before retrying, from the partner's `Retry-After` (429, 503) or the circuit breaker. */
   readonly retryAfterMs: number | undefined;
 
   constructor(
@@ -44,7 +48,10 @@ export class PartnerUnavailable extends Error {
   }
 }
 
-/** The failure for an answer that departs from the contract. It says where, without values: they may be personal data. */
+/**
+ * Creates the error for a response that violates the contract. It gives the paths but not the values, which
+ * may be personal data.
+ */
 export const asMalformed = (partner: PartnerName, cause: unknown): PartnerUnavailable => {
   const violations =
     cause instanceof z.ZodError

@@ -1,7 +1,10 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { actClassesOf, namesIn } from '../../quorum/quorum.ts';
 
-/** Acts that a mandate does not tell apart. A null power, channel or product stands for all that it does not name. */
+/**
+ * A class of acts that a mandate treats alike. A null power, channel or product stands for all that the
+ * mandate does not name.
+ */
 export type ActKind = {
   power: string | null;
   channel: string | null;
@@ -10,7 +13,10 @@ export type ActKind = {
   amount: { from: number; upTo: number | null } | null;
 };
 
-/** Stops an analysis at a time limit. `isSpent` says that it is incomplete. */
+/**
+ * Creates a time budget for an analysis. If `isSpent` is true, the analysis ran out of time and is
+ * incomplete.
+ */
 export const openBudget = (milliseconds: number) => {
   const end = performance.now() + milliseconds;
   let isSpent = false;
@@ -31,7 +37,10 @@ export const namedPowers = (cases: readonly object[]): string[] =>
     .filter((power) => power !== '*')
     .sort();
 
-/** Every kind of act that any of the cases tells apart, with a sample act: by power, channel and product, then amount. */
+/**
+ * Yields each kind of act that any of the cases distinguishes, with a sample act. Ordered by power, channel
+ * and product, then amount.
+ */
 export function* actsOf(
   cases: readonly QuorumInput[],
 ): Generator<{ kind: ActKind; act: QuorumInput['act'] }> {
@@ -44,7 +53,7 @@ export function* actsOf(
   const [channels = [], products = []] = ['channels', 'products'].map((field) => namesIn(all, [field]));
   for (const power of [...namedPowers([all]), '*'])
     for (const { channel, product, range } of actClassesOf(all, power)) {
-      // No list of products covers a product that it does not name, nor an act without one.
+      // An unnamed product behaves like no product: no product list matches either, so skip it.
       if (product !== undefined && !products.includes(product)) continue;
       yield {
         kind: {
@@ -89,7 +98,7 @@ export const mergeAmountRanges = <Outcome>(
   return joined.map(({ kind, outcome }) => ({ ...kind, ...outcome }));
 };
 
-/** The case with every fact on record. */
+/** Returns a copy of the case in which every fact holds. */
 export const withAllFacts = (input: QuorumInput): QuorumInput => ({
   ...input,
   facts: input.facts?.map((fact) => ({ ...fact, holds: true })),

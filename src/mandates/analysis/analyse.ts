@@ -21,7 +21,7 @@ const isSmall = (input: QuorumInput): boolean =>
 const inThread = openFairThreads<Analysis, unknown>(new URL('./worker.ts', import.meta.url));
 
 const kept = { results: 100, ms: 600_000 };
-/** Finished and running analyses by their input, oldest first. */
+/** Cache of finished and running analyses, keyed by input hash, oldest first. */
 const results = new Map<string, { readonly until: number; readonly result: Promise<unknown> }>();
 
 /** Terms start and end at midnight, so an analysis holds for the whole day. */
@@ -32,8 +32,8 @@ const keyOf = (task: Task, given: object): string =>
   );
 
 /**
- * Runs an analysis: inline for a small company, otherwise once for each version and day, in the caller's turn in a
- * thread. Null if it did not finish in 20 seconds.
+ * Runs an analysis: inline for a small company, otherwise in a thread pool shared fairly between callers,
+ * cached by input and day. Returns null if it does not finish in 20 seconds.
  */
 export const analyse = async <T extends Task>(
   caller: string,

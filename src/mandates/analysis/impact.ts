@@ -5,9 +5,9 @@ import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } fr
 
 /** The combinations that a change adds and removes for one kind of act. */
 export type ImpactRow = ActKind & {
-  /** When it first takes effect; null: at once. */
+  /** When the difference first takes effect, or null if immediately. */
   from: string | null;
-  /** It shows only once the rule's approvals are on record. */
+  /** True if the difference appears only once the rule's approvals are on record. */
   ifApproved: boolean;
   gained: string[][];
   lost: string[][];
@@ -19,7 +19,10 @@ export type Impact = { rows: ImpactRow[]; gains: string[]; loses: string[]; isWh
 const maxInstants = 40;
 const listed = 20;
 
-/** Now, and each later instant at which something of either case begins or ends: a change may take effect next year. */
+/**
+ * Returns now and each later instant at which a validity period of either case starts or ends, since a change
+ * may take effect later.
+ */
 const instantsOf = (cases: readonly QuorumInput[], now: string): string[] => [
   now,
   ...namesIn(cases, ['from', 'to'])

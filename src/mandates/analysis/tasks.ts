@@ -4,7 +4,7 @@ import type { Budget } from './acts.ts';
 import { impactOf } from './impact.ts';
 import { quorumLosses, signingTable } from './signing.ts';
 
-/** How far ahead the company page and the lint look for what lapses. */
+/** How many days ahead the company page and the linter look for upcoming expiries. */
 export const lookAheadDays = 90;
 
 /** The analyses, as functions of plain data, so that they can run in a thread. */

@@ -24,7 +24,10 @@ export const mayChange = (principal: Principal, record: string): boolean => {
   return isStaff(principal) && mayUseArea(principal, kind === 'areas' ? key : '*');
 };
 
-/** Whether any of the principal's roles names the area. A role for all areas makes nobody a member of each. */
+/**
+ * Whether any of the principal's roles names the area explicitly. A role for all areas does not count as
+ * membership.
+ */
 const belongsTo = ({ areas, grants = [] }: Principal, areaId: string): boolean =>
   areas.has(areaId) || grants.some((grant) => grant.areas.includes(areaId));
 

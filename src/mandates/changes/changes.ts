@@ -98,7 +98,10 @@ export const affectedOrders = (
     records.filter(({ kind }) => kind === 'companies' || kind === 'people').map(keyOf),
   );
 
-/** A change with what it does, as of now if it is pending and as of its decision otherwise. @throws Problem `not-found` */
+/**
+ * Returns a change with its impact, evaluated now if it is pending and at its decision time otherwise.
+ * @throws Problem `not-found`
+ */
 export const readChange = async (deps: ChangeDeps, principal: Principal, id: string): Promise<ChangeView> => {
   const { db, clock } = deps;
   const { summary, records, document, digest } = await loadChange(db, principal, id);
@@ -184,7 +187,10 @@ export const proposeChange = async (
   return readChange(deps, principal, id);
 };
 
-/** Takes the writers' lock, so that one of two concurrent decisions finds the other's. */
+/**
+ * Loads a pending change under the mandates write lock, so that the second of two concurrent decisions sees
+ * the first.
+ */
 const loadPending = async (tx: Tx, principal: Principal, id: string) => {
   await lockMandates(tx);
   const change = await loadChange(tx, principal, id);
@@ -210,7 +216,8 @@ const decide = async (
 };
 
 /**
- * Activates a change. Only a person other than its author may, and only with the `digest` of the change as it was shown.
+ * Approves and activates a change. The approver must be a person other than the author, and must send the
+ * `digest` of the change they saw.
  * @throws Problem `not-found`, `forbidden`, `second-person-required`; `conflict` if it is decided or outdated
  */
 export const approveChange = async (
@@ -250,7 +257,7 @@ export const approveChange = async (
       requestId,
     };
     await activate(tx, { rows: records.map(rowOf) }, provenance);
-    // Every company whose new version cites the document can then show it.
+    // Attach the supporting document to every company in the change, so that each can display it.
     await tx.query(
       `INSERT INTO documentos_mandato (parte, hash_sha256, nome, tipo_midia, tamanho, enviado_por, enviado_em)
        SELECT k, hash_sha256, nome, tipo_midia, tamanho, enviado_por, enviado_em

@@ -90,8 +90,8 @@ const noImpact: CompanyImpact = {
 const harmless = ['band_overlap', 'person_in_no_group'];
 
 /**
- * What each record of a change would do: its differences, who gains and loses the power to sign, and lint findings.
- * A first record is compared with what the source says now, unless the change `isDecided`.
+ * Previews each record of a change: its differences, who gains and loses signing power, and lint findings. A
+ * record with no stored version is compared with the source's current data, unless `isDecided` is set.
  */
 export const previewRecords = async (
   deps: InForceDeps & { caller?: string },
@@ -199,7 +199,10 @@ const sourceFindings = (
     : [];
 };
 
-/** A preview asks no registry, so `access: false` becomes a suspension on the platforms that require access. */
+/**
+ * Converts `access: false` into a suspension on the platforms that require access, because a preview does not
+ * query the registry.
+ */
 const withAccess = (mandate: Mandate, { people = [] }: Company, channels: string[]): Mandate => ({
   ...mandate,
   representatives: mandate.representatives.map((one) =>
@@ -243,7 +246,7 @@ const companyImpact = async (
   const idOf = openIds();
   const input = caseOf(next, at.toISOString(), idOf);
   const earlier = caseOf(old, at.toISOString(), idOf);
-  // A partner's answer may be one that the engine refuses.
+  // The engine may reject a partner's response as invalid input.
   const impact =
     !served || parseInput(earlier).ok ? await analyse(caller, 'impact', { input, before: earlier }) : null;
   const findings = await analyse(caller, 'lint', { input });
@@ -300,7 +303,7 @@ const unchecked = {
   message: 'the rules are too large to check',
 } as const;
 
-/** The place in the record that a pointer into the compiled case comes from. */
+/** Maps a JSON Pointer into the compiled case back to the record field that it came from. */
 const fieldAt = ({ people = [] }: Company, mandate: Mandate, pointer: string): string => {
   const [, list, index, , member] = pointer.split('/');
   if (list === 'people') {

@@ -145,7 +145,7 @@ const received = z.object({
   uploadedAt: z.string(),
 });
 
-/** What companies have sent since their mandate last changed. */
+/** Returns the documents that companies uploaded in the last 30 days, after their mandate last changed. */
 const readReceived = async (db: Db): Promise<z.output<typeof received>[]> => {
   const { rows } = await db.query<Omit<z.output<typeof received>, 'uploadedAt'> & { uploadedAt: Date }>(
     `SELECT d.parte AS cnpj, m.nome AS company, d.nome AS name, d.hash_sha256 AS sha256, d.enviado_em AS "uploadedAt"

@@ -21,7 +21,7 @@ import { previewText } from './text.ts';
 
 export type ApplyCommandOptions = { dryRun?: boolean; reason?: string; document?: string; json?: boolean };
 
-/** `lastro mandates apply` */
+/** Runs `lastro mandates apply`. */
 export const applyCommand = (
   context: CliContext,
   file: string,
@@ -32,7 +32,7 @@ export const applyCommand = (
   return store(context, { name, entries, folder: dirname(file) }, options);
 };
 
-/** `lastro mandates import` */
+/** Runs `lastro mandates import`. */
 export const importCommand = async (
   context: CliContext,
   file: string,

@@ -25,14 +25,15 @@ export type ExportOptions = {
   json?: boolean;
 };
 
-/** `lastro mandates export` */
+/** Runs `lastro mandates export`. */
 export const exportCommand = async (context: CliContext, options: ExportOptions): Promise<void> => {
   const company = options.company === undefined ? undefined : parseOption('--company', cnpj, options.company);
   const at = options.at === undefined ? undefined : parseOption('--at', day, options.at);
   const db = await context.postgres();
   if (company !== undefined && !(await readRecord(db, 'companies', company)))
     throw new ExpectedError(`no company ${company} is stored`, 1);
-  // One instant for all pages, so that a change during the export is in it whole or not at all.
+  // Read all pages as of one instant, so that a concurrent change is exported either completely or not at
+  // all.
   const { rows } = await db.query<{ next: Date | null }>(
     "SELECT max(alterado_em) + interval '1 millisecond' AS next FROM mandatos",
   );
@@ -68,7 +69,7 @@ async function* fileText(
   else if (isJson) yield '\n]}\n';
 }
 
-/** Writes a record's documents to the folder, and names them by path in place of their hash. */
+/** Writes a record's documents to the folder, and replaces their hashes in the record with file paths. */
 const writeDocuments = async (
   { db, store }: { db: Db; store: Store },
   content: unknown,

@@ -5,7 +5,7 @@ import { readCompanyView } from '../view/company.ts';
 import { parseOption } from './options.ts';
 import { companyText } from './text.ts';
 
-/** `lastro mandates show` */
+/** Runs `lastro mandates show`. */
 export const showCommand = async (
   context: CliContext,
   given: string,

@@ -5,7 +5,7 @@ import { readJsonText } from '../../shared/json-text.ts';
 import { type Issue, type Kind, kinds, type Path } from '../model/schema.ts';
 import { type Part, partsOf, wholeFileChars } from './parts.ts';
 
-/** Something wrong with a file. `field` is the path within the entry, such as `people[2].cpf`. */
+/** An error or warning about a file. `field` is the path within the entry, such as `people[2].cpf`. */
 export type FileIssue = { line: number; field: string; message: string };
 
 /** An entry as written. `lineOf` finds the line of a field, or of the closest enclosing one that exists. */
@@ -14,7 +14,7 @@ export type RawEntry = {
   value: unknown;
   line: number;
   lineOf: (path: Path) => number;
-  /** The message of an issue in the terms of the file, if it is not a mandates file. */
+  /** Rewords an issue for a source in another format, such as a spreadsheet. */
   explain?: (issue: Issue) => string;
 };
 
@@ -24,7 +24,7 @@ export const fieldOf = (path: Path): string =>
     .join('')
     .replace(/^\./, '');
 
-/** Streams the entries of a mandates file in YAML or JSON, and what is wrong with its syntax. @throws FileError */
+/** Streams the entries and syntax errors of a YAML or JSON mandates file. @throws FileError */
 export async function* readEntries(
   name: string,
   bytes: AsyncIterable<Uint8Array>,
@@ -115,7 +115,8 @@ const plainValue = ({
     },
     Value: (_, node) => {
       if (node.anchor) anchors.add(node.anchor);
-      // 01234567890 is a CPF and 50.000 is not fifty: anything but a plain integer stays as it was written.
+      // Keep the source text of any number that is not a plain integer: 01234567890 is a CPF, and 50.000 does
+      // not mean fifty.
       if (isScalar(node) && typeof node.value === 'number' && !/^(0|[1-9]\d{0,14})$/.test(node.source ?? ''))
         node.value = node.source;
     },

@@ -23,7 +23,10 @@ const within =
     if (isWrong) refuse(true, [...base, ...path], message);
   };
 
-/** What a company's record contradicts in itself, and what the quorum engine would refuse of it. */
+/**
+ * Returns the internal inconsistencies of a company record, or else the violations that the quorum engine
+ * would report for it.
+ */
 export const companyIssues = (company: Company): Issue[] => {
   const issues: Issue[] = [];
   const refuse: Refuse = (isWrong, path, message) => {
@@ -75,7 +78,8 @@ const checkRepresentative = (
     refuse(length === 0, ['delegatedBy'], 'expected a person and a role from this list of people');
     refuse(length > 1, ['delegatedBy'], 'the delegator has several roles: add "role"');
   }
-  // The engine knows a mandatory person without the memberships, so these could not restrict.
+  // The engine ignores the memberships of a mandatory person, so restrictions on a membership would have no
+  // effect.
   const isRestricted = () => entry.from || until || reservationsOf(entry).length > 0;
   refuse(
     mandatory.has(documentOf(entry)) &&

@@ -17,7 +17,7 @@ import {
 
 export type Checked = { entry: Entry | null; issues: Issue[] };
 
-/** Parses one record and checks it against itself. `entry` is null if it has any issue. */
+/** Parses one record and checks its internal consistency. `entry` is null if there is any issue. */
 export const checkEntry = (kind: Kind, value: unknown): Checked => {
   const parsed = sections[kind].safeParse(value, { error: defaultMessages });
   if (!parsed.success) {

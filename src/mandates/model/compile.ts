@@ -25,18 +25,18 @@ export type Compiled = {
   stated: Rule[];
   /** The prohibitions among `rules` that stand for another rule's `needs`. */
   binding: Rule[];
-  /** Who holds capital in a role that no rule counts by weight. */
+  /** Shareholders whose role is not counted by weight in any rule. */
   otherHolders: Office[];
   precedence: Precedence;
   facts: Fact[];
   approvals: Approval[];
-  /** The place in the record that each rule and membership comes from. */
+  /** The record path that each rule and membership was compiled from. */
   origins: Map<object, Path>;
 };
 
 export type CompileOptions = {
   version: number;
-  /** Put before every id, to keep the mandates of several companies apart. */
+  /** Prefix for every id, to keep the mandates of several companies apart. */
   prefix: string;
   /** Whether an entry's limits are on the person rather than on the membership. */
   limitsPerson: (entry: Representative) => boolean;
@@ -51,7 +51,7 @@ const openGroups = (
   const { people = [] } = company;
   const groups = new Map<string, Group>();
   const names = new Map<string, string>();
-  /** The groups of the roles that an added group draws on. */
+  /** For each group added by a rule, the ids of the role groups that it is derived from. */
   const bases = new Map<string, string[]>();
   const limited = new Set<string>();
   const groupOf = (role: string): string => {

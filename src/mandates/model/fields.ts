@@ -59,7 +59,7 @@ export const amount = z
   .regex(/^\d{1,13}\.\d{2}$/, 'expected an amount in reais such as "50000.00"')
   .describe('Reais, such as "50000.00".');
 
-/** The cents of a parsed amount. */
+/** Converts a parsed amount to cents. */
 export const centsOf = (parsed: string): number => Number(parsed.replace('.', ''));
 
 export const email = z.email().max(254);
@@ -78,7 +78,10 @@ export const documentReference = z
 export const roleId = (role: string): string =>
   role.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/\s+/g, ' ').trim();
 
-/** What the spellings of a role that differ only by gender or number have in common. Short words ("classe A") stay. */
+/**
+ * Returns a role's stem, which is the same for spellings that differ only in gender or number. Short words
+ * ("classe A") are unchanged.
+ */
 export const roleStem = (role: string): string =>
   roleId(role)
     .replace(/\(([aeo]?s|[ao])\)|\/([aeo]?s|a)\b|[ºª°]|(?<=\d)[ao]\b|\./g, '')

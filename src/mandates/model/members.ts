@@ -15,7 +15,7 @@ export const validityOf = ({ from, until }: Term): { from: string | null; to: st
 export const overlap = (one: Term, other: Term): boolean =>
   (one.from ?? '') <= (other.until ?? '9') && (other.from ?? '') <= (one.until ?? '9');
 
-/** What limits one entry of `people`, apart from its term. */
+/** Returns the reservations (limits and suspensions) of one entry of `people`, excluding its term. */
 export const reservationsOf = ({
   upTo,
   limits = [],
@@ -33,7 +33,7 @@ export const reservationsOf = ({
   ...reservations.map((text) => ({ kind: 'other' as const, text })),
 ];
 
-/** The roles that a sub-delegation may depend on. Exactly one is valid. */
+/** Returns the delegator's roles that a sub-delegation could refer to. A valid record yields exactly one. */
 export const sourceRoles = ({ people = [] }: Company, { delegatedBy }: Representative): string[] => [
   ...new Set(
     people
@@ -53,7 +53,10 @@ export const grantsOf = ({ people = [] }: Company, { delegatedBy }: Representati
         .sort((one, other) => (one.from ?? '').localeCompare(other.from ?? ''))
     : [];
 
-/** The one grant that a sub-delegation belongs to, and the delegator's next, which does not revive it. */
+/**
+ * Returns the delegator's term that a sub-delegation belongs to, and the following term, which does not
+ * revive the sub-delegation.
+ */
 export const grantOf = (
   company: Company,
   entry: Representative,
@@ -99,7 +102,8 @@ export const membershipOf = (
     }),
     ...(reservations.length > 0 && { reservations }),
   };
-  // The engine follows whichever term of the delegator is current.
+  // The engine accepts any current term of the delegator, so end the membership when the delegator's next
+  // term starts.
   const renewed = grantOf(company, entry).next?.from;
   return renewed === undefined ? member : endingBy(member, startOfDay(renewed));
 };

@@ -12,7 +12,10 @@ export type { Versioned };
 export type Mandate = Required<Pick<CompanyPowers, 'representatives' | 'grantors'>> &
   Omit<Compiled, 'stated' | 'binding' | 'otherHolders'>;
 
-/** A missing or circular mandate is for a reviewer: it proves neither a quorum nor its absence. */
+/**
+ * Builds a rule that sends the order to review if a holding's mandate is missing or circular, since that
+ * neither proves nor rules out a quorum.
+ */
 const unreadFor = (cnpj: string, index: number, text: string): Rule => ({
   id: `representacao-${index + 1}`,
   version: 0,
@@ -39,7 +42,8 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
       return (content.people ?? []).filter((entry) => named.has(documentOf(entry)));
     }),
   );
-  // With one role, the limit is reported on the person. A sub-delegate inherits only the limits of a membership.
+  // If a person has one role, limits go on the person. Delegators are excluded, because a sub-delegate
+  // inherits only membership limits.
   const isSingle = (entry: Representative): boolean =>
     entries.get(documentOf(entry))?.length === 1 && !(entry.cpf !== undefined && delegators.has(entry.cpf));
   const compiled = parts.map((part, index) => {
@@ -77,7 +81,9 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
   };
 };
 
-/** A holding's rules say how that holding signs. */
+/**
+ * Adapts a holding's compiled mandate so that its rules describe how the holding signs as a representative.
+ */
 const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): Compiled => {
   if (id === null) return compiled;
   const { groups, rules } = withPersonIds(compiled, (document) => aliases.get(document) ?? document);
@@ -89,7 +95,8 @@ const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): C
     rules: rules.map((rule) => ({
       for: id,
       ...rule,
-      // The contract has no cumulative counting behind a company. Distinct counting never asks for fewer people.
+      // The contract does not support cumulative counting for a representative company. Distinct counting is
+      // safe: it never requires fewer people.
       ...(rule.alternatives && { alternatives: rule.alternatives.map(({ counting: _, ...rest }) => rest) }),
     })),
   };

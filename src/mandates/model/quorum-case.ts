@@ -13,7 +13,10 @@ export const openIds = () => {
   };
 };
 
-/** A mandate as a case of the quorum contract, without channel access and with nothing used of any limit. */
+/**
+ * Converts a mandate to a quorum engine input, ignoring channel access and assuming zero usage of period
+ * limits.
+ */
 export const caseOf = (mandate: Mandate, at: string, idOf: (document: string) => string): QuorumInput => {
   const unused = <Holder extends Pick<QuorumInput['people'][number], 'reservations'>>(
     holder: Holder,
@@ -43,7 +46,7 @@ export const caseOf = (mandate: Mandate, at: string, idOf: (document: string) =>
   };
 };
 
-/** A case of `caseOf` as an order for this act would decide it. */
+/** Specialises a `caseOf` input for one act, as an order for that act would. */
 export const caseFor = (input: QuorumInput, act: QuorumInput['act'], at: string = input.at): QuorumInput => {
   const isOpen = act.amountCents === null && hasAmount({ key: act.power });
   return withPrecedence(

@@ -40,7 +40,7 @@ export const overlaid = <Item extends { key: string }>(
   return [...items.values()];
 };
 
-/** The built-in keys with the stored ones. */
+/** Merges the stored catalog over the built-in one. */
 export const withBuiltIn = (stored: Catalog): Catalog => ({
   powers: overlaid(builtIn.powers, stored.powers),
   platforms: overlaid(builtIn.platforms, stored.platforms),

@@ -224,10 +224,10 @@ export type Signers = z.output<typeof detailedSigners>;
 
 export type Path = readonly PropertyKey[];
 
-/** Something wrong with a record. `path` starts inside the record. */
+/** A validation error in a record. `path` is relative to the record. */
 export type Issue = { path: Path; message: string };
 
-/** What identifies a record within its kind. */
+/** Returns the key that identifies a record within its kind. */
 export const keyOf = ({ kind, content }: Entry): string => {
   if (kind === 'companies') return content.cnpj;
   if (kind === 'people') return content.cpf;

@@ -9,7 +9,10 @@ type Values = Record<string, readonly string[] | number>;
 /** A template's parameters as the rule gives them. People are named by their index in `people`. */
 type Bound = { values: Values; roles: Map<string, string>; issues: Issue[] };
 
-/** `diretores` also finds the role `diretor`, and `socios` finds `sócio`. */
+/**
+ * Finds the company's role for a parameter name, also trying its singular: `diretores` matches `diretor`, and
+ * `socios` matches `sócio`.
+ */
 const defaultRole = ({ people = [] }: Company, parameter: string): string | undefined => {
   const id = roleId(parameter);
   return [id, id.replace(/es$/, ''), id.replace(/s$/, '')].find((one) =>

@@ -4,7 +4,7 @@ import { roleId, roleStem } from '../model/fields.ts';
 import { overlap } from '../model/members.ts';
 import type { Representative } from '../model/schema.ts';
 
-/** What identifies the term of a sheet's row. The values have not been validated. */
+/** The fields that identify the term in a spreadsheet row. The values have not been validated. */
 export type TermRow = {
   readonly line: number;
   readonly values: { cpf?: unknown; role?: unknown; from?: unknown; until?: unknown };
@@ -32,10 +32,10 @@ export const termsOf = (
 };
 
 /**
- * The stored entry that each row updates. A row that overlaps no term of its person and role has none: it adds a term.
- * Of several terms, a row takes the one with its start or end date, else the one that the other rows leave, else the
- * one in force.
- * @throws FileError if that does not decide a row
+ * Maps each row to the stored entry that it updates. A row that overlaps no term of its person and role is
+ * unmatched, and adds a term. If several terms overlap, the row matches the one with the same start or end
+ * date, else the only one that other rows leave unmatched, else the one in force.
+ * @throws FileError if a row is still ambiguous
  */
 export const matchTerms = (
   stored: readonly Representative[],

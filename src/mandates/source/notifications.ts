@@ -9,7 +9,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 
 export type MailDeps = { db: Pool; jobs: Pick<Jobs, 'enqueueAll'>; clock: () => Date };
 
-/** Ids of notifications that go by SMTP, and of those that have no address to go to. */
+/** Id prefixes for notifications sent by SMTP, and for those whose recipient has no e-mail address. */
 const prefixes = { mail: 'mailed_', none: 'unmailed_' };
 
 export const isOwnNotification = (id: string): boolean =>

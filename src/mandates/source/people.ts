@@ -9,7 +9,8 @@ import { readRecord } from '../store/records.ts';
 
 type Asked = { documents: readonly string[]; companies: readonly string[] };
 
-// The address that the order's own company gave comes first, then the person's record, then another company's.
+// Contact precedence: the mandate of the order's own company, then the person's record, then another
+// company's mandate.
 const contactsSql = prepared(
   'mandates.contacts',
   `SELECT q.n, q.documento AS document, (array_agg(p.nome ORDER BY r.rank, p.chave))[1] AS name,
@@ -24,7 +25,7 @@ const contactsSql = prepared(
    GROUP BY q.n, q.documento`,
 );
 
-/** Concurrent calls share a statement. */
+/** Reads people's current contact details. Concurrent calls share one statement. */
 const readCurrentContacts = batched<Pool, Asked, PersonContact[]>(async (db, asked) => {
   const wanted = asked.flatMap(({ documents, companies }, n) =>
     documents.map((document) => ({
@@ -75,7 +76,10 @@ const birthday = (born: string, age: number): string => {
   return startOfDay(isLocalDate(date) ? date : `${date.slice(0, 4)}-03-01`);
 };
 
-/** Someone who is only listed as a representative has no civil data, so a reviewer decides. */
+/**
+ * Builds a civil record. Someone who is only listed as a representative has no civil data, so their order
+ * goes to review.
+ */
 export const civilRecordOf = (
   { capableFrom: _, ...contact }: PersonContact,
   person: Person | undefined,

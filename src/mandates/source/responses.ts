@@ -20,7 +20,10 @@ export const responseOf = <T>(
 /** Whether stored mandates gave a response, rather than a partner. */
 const isFromMandates = ({ raw }: { raw: string }): boolean => raw.startsWith(mark);
 
-/** Whether a response holds nothing from a partner, so that the history of mandates can give it for any instant. */
+/**
+ * Whether a response contains no partner data, so that it can be rebuilt for any instant from the mandate
+ * history.
+ */
 export const isOnlyFromMandates = (response: { raw: string }): boolean =>
   isFromMandates(response) && !response.raw.startsWith(`${mark}"partnerAnswer":`);
 

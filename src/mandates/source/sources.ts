@@ -42,7 +42,10 @@ const partnerNames: readonly PartnerName[] = [
   'notifications',
 ];
 
-/** One partner's question: how mandates answer it, and how the partner does. */
+/**
+ * Two implementations of one partner query: from stored mandates (`own`) and from the partner system
+ * (`theirs`).
+ */
 type Question<T> = {
   /** `fallback` is given under `MANDATES_FIRST`, for whatever is not stored. */
   own: (fallback: Partners | undefined) => Promise<PartnerResult<T>>;
@@ -52,7 +55,8 @@ type Question<T> = {
 type Route = <T>(partner: PartnerName, call: Call, question: Question<T>) => Promise<PartnerResult<T>>;
 
 /**
- * The partners that orders ask: each is served by stored mandates or by `external`, as the settings say.
+ * Returns the partners that orders query. Settings determine whether each is served by stored mandates or by
+ * `external`.
  * @param external undefined if no partner system is configured
  * @throws ExpectedError if the settings leave a partner without a source
  */
@@ -89,7 +93,7 @@ export const withMandates = (
     ...notifications(deps, route, external),
     approvals: async (parties, call) => recordedResponse('powers', call) ?? storedApprovals(deps, parties),
     storesPeople: !external || served.includes('people') || isFirst,
-    // Stored mandates answer for a past instant. Partners still answer for the present.
+    // Only stored mandates are read as of the past instant. Partner systems still return current data.
     asOf: (asOf) => withMandates({ ...deps, asOf }, external),
     states: () => external?.states() ?? closed,
     close: async () => external?.close(),
@@ -97,8 +101,9 @@ export const withMandates = (
 };
 
 /**
- * An order of an area that is not stored was accepted through a partner system, so this process has lost its
- * PARTNERS_URL. The order must wait instead of failing for lack of representatives.
+ * Throws PartnerUnavailable if the area is not stored. Such an order was accepted through a partner system,
+ * so this process is missing PARTNERS_URL. The order must wait instead of failing for lack of
+ * representatives.
  */
 const requireStoredArea = async (
   { db }: SourcesDeps,
@@ -121,7 +126,8 @@ const standards = (
   route: Route,
   servesDomains: boolean,
 ): Pick<Partners, 'parameters' | 'domains'> => {
-  // Read on every call, so a change is active at once. `fromCache` only spares orders from storing the same names again.
+  // Records are read on every call, so changes apply immediately. `fromCache` only keeps orders from storing
+  // the same names again.
   const seen = new Map<string, number>();
   const marked = <T>(answer: PartnerResult<T>): PartnerResult<T> => {
     const fromCache = (seen.get(answer.sha256) ?? 0) > Date.now();
@@ -255,7 +261,7 @@ const notifications = (
         return responseOf('notifications', await mailNotification(deps, input), deps.clock());
       },
     }),
-  // By the id, not by the settings: they may have changed since a notification was sent.
+  // Route by id prefix, because the settings may have changed since the notification was sent.
   arrivals: async (ids, call) => {
     const own = ids.filter(isOwnNotification);
     if (external && own.length === 0) return external.arrivals(ids, call);

@@ -67,7 +67,10 @@ export const storedPowers = async (
   return responseOf('powers', withoutFormerPeople(powers, asOf ?? clock()), clock(), { versions });
 };
 
-/** A person has access unless the company's mandate says otherwise. `isStored` tells whether there is one. */
+/**
+ * Returns registry data from the company's mandate: a person has channel access unless the mandate denies it.
+ * `isStored` is false if there is no mandate.
+ */
 export const storedOperators = async (
   { db, clock, asOf }: SourceDeps,
   { company, documents }: { company: string; documents: readonly string[] },

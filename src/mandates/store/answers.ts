@@ -25,7 +25,10 @@ type Row = {
 /** The amount that the reviewer saw in the order `e`. A ceiling of 0 covers orders without an amount. */
 export const reviewedCentsSql = 'coalesce(e.valor_centavos, 0)';
 
-/** Whether the ceiling of the kept answer `r` is above the reviewed amount and no second person has approved it. */
+/**
+ * SQL condition: the ceiling of the stored review answer `r` exceeds the reviewed amount, and no second
+ * person has approved it.
+ */
 export const awaitsSecondPersonSql = `(r.teto_aprovado_por IS NULL AND (r.teto_centavos IS NULL OR r.teto_centavos > ${reviewedCentsSql}))`;
 
 const keptSql = prepared(
@@ -64,7 +67,7 @@ export const readStoredAnswers = batched<Pool, { party: string; at: Date }, Appr
   return asked.map(({ party }) => rows.filter(({ parte }) => parte === party).map(approvalOf));
 });
 
-/** The same at a past instant, when an answer that was revoked since still held. */
+/** Like `readStoredAnswers`, but as of a past instant, so it includes answers that were revoked later. */
 export const readStoredAnswersAsOf = async (db: Db, party: string, at: Date): Promise<Approval[]> =>
   (await db.query<Row>(keptSql([[party], at, at]))).rows.map(approvalOf);
 
@@ -81,8 +84,9 @@ export type ReviewAnswers = {
 };
 
 /**
- * Stores a review's answers by party, in the transaction of the review. They are removed with its order. A kept answer
- * to a question that has another one is a change of the party, because open orders may rest on the other.
+ * Stores a review's answers by party, in the review's transaction. They are deleted with its order. If a
+ * reusable answer differs from an existing one to the same question, a change of the party is recorded,
+ * because open orders may rely on the earlier answer.
  */
 export const storeAnswers = async (
   tx: Tx,

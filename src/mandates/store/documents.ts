@@ -18,7 +18,7 @@ export type DocumentFacts = { sha256: string; name: string; mediaType: string; s
 
 export type StoredDocument = DocumentFacts & { uploadedBy: string; byClient: boolean; uploadedAt: string };
 
-/** The type by the first bytes. Neither the file name nor the Content-Type is trusted. */
+/** Detects the media type from the magic bytes. Neither the file name nor the Content-Type is trusted. */
 const mediaTypeOf = (bytes: Buffer): (typeof documentTypes)[number] | undefined => {
   const head = bytes.toString('latin1', 0, 12);
   if (head.startsWith('%PDF-')) return 'application/pdf';
@@ -28,7 +28,9 @@ const mediaTypeOf = (bytes: Buffer): (typeof documentTypes)[number] | undefined 
   return head.startsWith('RIFF') && head.endsWith('WEBP') ? 'image/webp' : undefined;
 };
 
-/** What a file is, or why it cannot be a supporting document. */
+/**
+ * Returns a file's hash, sanitised name, type and size, or the reason why it cannot be a supporting document.
+ */
 export const inspectDocument = (bytes: Buffer, name: string): DocumentFacts | { problem: string } => {
   if (bytes.length > maxDocumentBytes) return { problem: 'expected a document of at most 20 MB' };
   const mediaType = mediaTypeOf(bytes);
@@ -49,7 +51,10 @@ const extensions: Readonly<Record<string, readonly string[]>> = {
   'image/webp': ['.webp'],
 };
 
-/** The name to save a document under. It ends as its detected type does, so that no system runs it as a program. */
+/**
+ * Returns the download file name, with the extension of the detected type, so that no system runs the file as
+ * a program.
+ */
 export const downloadName = ({ name, mediaType }: Pick<DocumentFacts, 'name' | 'mediaType'>): string => {
   const known = extensions[mediaType] ?? ['.bin'];
   return known.some((extension) => name.toLowerCase().endsWith(extension)) ? name : `${name}${known[0]}`;

@@ -68,7 +68,7 @@ export const rowOf = (entry: Entry): RecordRow => ({
   pessoas: peopleOf(entry),
 });
 
-/** Who made a change and why. `approver` is null for the command line. */
+/** The author, approver and reason of a change. `approver` is null for changes made from the command line. */
 export type Provenance = {
   id: string;
   at: Date;
@@ -150,7 +150,7 @@ const currentSql = prepared(
 
 type Asked = { kind: Kind; key: string };
 
-/** The current versions of records, in the order asked; null for one that is not stored. */
+/** Returns the current versions of records in input order, with null for any that is not stored. */
 export const readRecords = async (db: Db, asked: readonly Asked[]): Promise<(Stored<Kind> | null)[]> => {
   const { rows } = await db.query<{ n: number; versao: number; conteudo: string }>(
     currentSql([asked.map(({ kind }) => kind), asked.map(({ key }) => key)]),

@@ -54,7 +54,7 @@ export const openStaging = async (pool: Pool) => {
       await flush();
       await db.query('ANALYZE staged; ANALYZE staged_documents');
     },
-    // Closing the connection drops the tables.
+    // Closing the connection drops the temporary tables.
     [Symbol.dispose]: () => client.release(true),
   };
 };
@@ -90,7 +90,7 @@ export const stagedCounts = async (db: Db): Promise<Partial<Record<Kind, Counts>
   return Object.fromEntries(rows.map(({ tipo, ...counts }) => [tipo, counts]));
 };
 
-/** The files whose content the store may lack. */
+/** Yields the staged document files whose content may not be in the object store yet. */
 export async function* stagedFiles(db: Db): AsyncGenerator<{ sha256: string; path: string }> {
   await db.query('CREATE INDEX ON staged_documents (sha256)');
   for (let after = ''; ; ) {
@@ -106,7 +106,9 @@ export async function* stagedFiles(db: Db): AsyncGenerator<{ sha256: string; pat
   }
 }
 
-/** The commit point of `apply`: all records and documents, or none. `check` runs under the lock and may refuse. */
+/**
+ * Commits all staged records and documents atomically. `check` runs under the lock and can abort by throwing.
+ */
 export const commitStaged = async (
   db: Db,
   change: Provenance,

@@ -15,7 +15,10 @@ import { listDocuments, type StoredDocument } from '../store/documents.ts';
 import { readHoldings, readStoredCatalog, readVersionAt } from '../store/records.ts';
 import type { CompanyView } from './schema.ts';
 
-/** `areas`: whose orders may be shown; null is all, and an empty list none. A client does not see the bank's notes. */
+/**
+ * The viewer's permissions. `areas` lists the areas whose orders are visible: null means all, and an empty
+ * list none. Clients do not see the bank's notes.
+ */
 export type Viewer = { isClient: boolean; areas: readonly string[] | null };
 
 /** The last valid day of something that ends at this instant. */

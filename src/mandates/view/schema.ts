@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { documentReference, text } from '../model/fields.ts';
 import { companySchema, kinds, sections } from '../model/schema.ts';
 
-/** What the API returns about mandates. */
+/** Response schemas of the mandates API. */
 
 const instant = z.iso.datetime({ offset: true });
 const isoDay = z.iso.date();

@@ -9,12 +9,12 @@ type Found = z.output<typeof searchSchema>;
 
 const listed = 20;
 
-/** A common word has tens of thousands of matches. Only this many are sorted. */
+/** Maximum number of matches to sort. A common word has tens of thousands. */
 const candidates = 200;
 
 /**
- * Companies and people by the beginnings of the words of their name, or by CNPJ or CPF. Without a text, the companies
- * that changed last. `only` restricts the result to these companies, without people.
+ * Searches companies and people by word prefixes of their name, or by CNPJ or CPF. An empty text returns the
+ * most recently changed companies. With `only`, returns just those companies and no people.
  */
 export const searchMandates = (pool: Pool, text: string, only: readonly string[] | null): Promise<Found> =>
   transaction(pool, async (db) => {

@@ -3,7 +3,10 @@ import { nullIfUnavailable, type Partners } from '../../partners/partners.ts';
 import type { JobContext, Queue } from '../../platform/jobs/jobs.ts';
 import { newId } from '../../shared/ids.ts';
 
-/** Asks whether notifications arrived. The next minute asks again, so a failed job needs no other. */
+/**
+ * Queue of the job that polls notification delivery status. It runs every minute, so failed jobs are not
+ * retried.
+ */
 export const arrivalsQueue: Queue<object> = {
   name: 'arrivals',
   retryLimit: 0,

@@ -30,8 +30,9 @@ import { limitedCompanies, lockLimits, readUses } from './period-limits.ts';
 export type AssemblyJob = { orderKey: string; requestId: string; attempt: number };
 
 /**
- * One order's assembly. `attempt` is the order's count of attempts when the job was made: a job whose count is
- * past does nothing, so that a partner that comes and goes does not multiply the jobs of the orders that wait.
+ * Queue of assembly jobs, one order each. `attempt` is the order's attempt count when the job was created. A
+ * job with an outdated count does nothing, so that a flapping partner does not multiply the jobs of waiting
+ * orders.
  */
 export const assemblyQueue: Queue<AssemblyJob> = {
   name: 'assembly',
@@ -43,8 +44,8 @@ export const assemblyQueue: Queue<AssemblyJob> = {
 };
 
 /**
- * The same for orders whose decision may take long. They take turns by area: in the queue above, where jobs are
- * fetched by the dozen, a few would hold up the orders of everyone else.
+ * Assembly queue for orders whose decision may be slow, scheduled fairly by area. In the main queue, which
+ * fetches jobs in batches, a few of them would delay all other orders.
  */
 export const largeAssemblyQueue: Queue<AssemblyJob> = {
   ...assemblyQueue,
@@ -52,7 +53,10 @@ export const largeAssemblyQueue: Queue<AssemblyJob> = {
   maxPerGroup: 2,
 };
 
-/** Up to these a company's powers are decided in a few milliseconds (`docs/quorum.md`); beyond, in up to a second. */
+/**
+ * Size limits of an ordinary company, which is decided in a few milliseconds (`docs/quorum.md`). Larger ones
+ * take up to a second.
+ */
 const ordinary = { people: 30, characters: 16_384 };
 
 const isLarge = ({ parties }: OrderFacts): boolean =>
@@ -86,22 +90,23 @@ export type AssemblyDeps = {
   decisions: Pick<Decisions, 'decide' | 'present'>;
   log: Log;
   sqsUrl?: string | undefined;
-  /** Counts what is decided. */
+  /** Metrics hook, called for each decided order. */
   counted?: (order: DecidedOrder) => void;
   /** Called at each of `assemblyFailpoints`. */
   reached?: (point: string) => void | Promise<void>;
 };
 
 /**
- * How old an answer may be that a retried job uses again, in seconds: enough for a job that another worker
- * takes over, too little for an order that waited. An area may allow more (`evidenceMaxAgeSeconds`).
+ * Maximum age in seconds of a partner response that a retried job reuses: long enough for another worker to
+ * take the job over, too short for an order that has been waiting. An area may allow more
+ * (`evidenceMaxAgeSeconds`).
  */
 const attemptSeconds = 120;
 
 /**
- * Assembles one order: asks the partners, decides, commits decision, people, timeline, message and follow-up
- * jobs in one transaction, and notifies. It can be cut off at any point and run again, by anyone, at the same time:
- * answers are found as evidence, and only the first outcome of an open order is written.
+ * Assembles one order: queries the partners, decides, commits the decision, people, timeline, message and
+ * follow-up jobs in one transaction, and notifies. Safe to interrupt, retry or run concurrently: partner
+ * responses are reused from the evidence, and only the first outcome of an open order is written.
  */
 export const assemble = async (
   deps: AssemblyDeps,
@@ -114,7 +119,7 @@ export const assemble = async (
   const loaded = await loadOrder(deps.db, { orderKey, now, freshSeconds: attemptSeconds });
   if (!loaded) throw new PermanentJobError(`order ${orderKey} does not exist`);
   const { order, settlements, reviews } = loaded;
-  // A job that was cut off after its commit may owe notifications still.
+  // A job that was interrupted after its commit may still have notifications to send.
   if (order.status === 'completed' || order.status === 'failed')
     return notifyLater(deps, { orderKey, requestId });
   if (order.attempts > attempt) return;
@@ -125,7 +130,7 @@ export const assemble = async (
     order,
     { requestId, signal, account: { areaId: order.areaId, flow: 'assembly' } },
   );
-  // It goes on there from the evidence.
+  // Hand over to the large queue, whose job reuses the stored evidence.
   if (!acceptsLarge && isLarge(facts))
     return transaction(deps.db, (tx) =>
       deps.jobs.enqueue(tx, largeAssemblyQueue, job, { group: order.areaId }),
@@ -150,7 +155,7 @@ export const assemble = async (
       ? waitForMore(deps, decided)
       : finalizeOrder(deps, decided);
   };
-  // What orders use of a limit over a period must be known when the next one is decided: these go one by one.
+  // Orders with period limits are decided one at a time, so that each sees the usage of the previous ones.
   const companies = limitedCompanies(facts);
   const ended =
     companies.length === 0
@@ -160,13 +165,14 @@ export const assemble = async (
           return decide(tx);
         });
   await deps.reached?.('committed');
-  // Still in this job, which stays the durable record of what is owed: a job of its own for each order cost a
-  // sixth of the database's time. Who can't be told now is told by the notification queue, with its long pauses.
+  // Notify within this job, which remains the durable record of pending notifications: a separate job per
+  // order cost a sixth of the database time. Anything that cannot be sent now goes to the notification queue,
+  // which has a long backoff.
   if (ended && !(await notifyNow(deps, ended, { requestId, signal })))
     await notifyLater(deps, { orderKey, requestId });
 };
 
-/** Whether the engine would fail at this order however often it is asked. */
+/** Whether an engine error is permanent, so that retrying the order cannot help. */
 const isLasting = (error: unknown): boolean =>
   error instanceof UndecidableOrder ||
   error instanceof DecisionFailure ||
@@ -184,8 +190,8 @@ const evidenceStoreOf = (
 });
 
 /**
- * Says of a draft that it is in processing, once its assembly has taken two seconds. Most are decided before anybody could
- * look, and saying it of each was a tenth of what an order costs the database.
+ * Marks a draft as processing once its assembly has run for two seconds. Most orders are decided sooner, and
+ * marking every one accounted for a tenth of an order's database cost.
  */
 const markLater = ({ db, log }: AssemblyDeps, orderKey: string): Disposable => {
   const timer = setTimeout(() => {
@@ -203,14 +209,17 @@ type Decided = {
   facts: OrderFacts;
   at: Date;
   requestId: string;
-  /** The transaction that the decision belongs to; null: it needs none of its own. */
+  /** The decision's transaction, or null if it does not need its own. */
   tx: Tx | null;
 };
 
 const within = <T>({ db }: AssemblyDeps, tx: Tx | null, work: (tx: Tx) => Promise<T>): Promise<T> =>
   tx ? work(tx) : transaction(db, work);
 
-/** Not a failure, and nobody is told: the order stays in processing with its reason, and comes back by itself or by a review. */
+/**
+ * Leaves an undetermined order in processing with its wait reason, and notifies nobody. A scheduled retry or
+ * a review resumes it.
+ */
 const waitForMore = async (
   deps: AssemblyDeps,
   { order, decision, at, requestId, tx: open }: Decided,
@@ -240,7 +249,10 @@ const waitForMore = async (
   return null;
 };
 
-/** Writes the end of an order: with quorum, without, or undetermined past the area's time limit. Null if it was no longer open. */
+/**
+ * Writes an order's final outcome: quorum, no quorum, or undetermined past the area's deadline. Returns null
+ * if the order was no longer open.
+ */
 const finalizeOrder = async (
   deps: AssemblyDeps,
   { order, reviews, decision, facts, at, requestId, tx: open }: Decided,
@@ -294,7 +306,7 @@ const finalizeOrder = async (
   return { order, decision, failureReason, at };
 };
 
-/** Queues another attempt for open orders, each under its own request. */
+/** Queues another attempt for open orders, each with a new request id. */
 export const retryOrders = (
   jobs: Pick<Jobs, 'enqueueAll'>,
   tx: Tx,
@@ -311,7 +323,7 @@ export const retryOrders = (
     })),
   );
 
-/** Brings back the orders that wait for a partner that answers again. */
+/** Requeues the orders that are waiting for a partner that has recovered. */
 export const resumeWaiting = async (
   { db, jobs, clock, log }: Pick<AssemblyDeps, 'db' | 'jobs' | 'clock' | 'log'>,
   partner: PartnerName,

@@ -252,7 +252,7 @@ describe('the result message', () => {
           combinationsTotal: 1,
         },
       ],
-      // Of a single party the order's certificate is the party's.
+      // With a single party, the order's certificate is that party's certificate.
       certificate: party?.certificate,
       decidedAt: order.decidedAt,
     });
@@ -273,7 +273,8 @@ describe('the result message', () => {
       verdict: 'no_quorum',
       failureReason: 'forbidden',
       reasons: expect.arrayContaining(['forbidden']),
-      // Whoever would sign: an engine's list of combinations must not read as "these may sign".
+      // The act is forbidden for everyone, so the engine's combinations must not be presented as permitted
+      // signers.
       parties: [{ combinations: [], combinationsTotal: 0 }],
     });
   });

@@ -25,24 +25,25 @@ type DecisionFacts = {
   terms: OrderTerms;
   facts: OrderFacts;
   settlements: readonly BoundResolution[];
-  /** What was used of limits over a period. */
+  /** Usage of period limits so far. */
   uses: readonly LimitUse[];
   at: Date;
   idOf: PersonIds;
 };
 
-/** Where the engine works, and whose turn an order takes there. */
+/** The engine, and the client key under which the order is scheduled fairly in it. */
 export type EngineDeps = { decisions: Pick<Decisions, 'decide'>; client: string; signal?: AbortSignal };
 
-/** Asked again, the engine would refuse this order again. */
+/** A permanent error: the engine rejects this order's input on every attempt. */
 export class UndecidableOrder extends Error {}
 
-/** Null where the engine's reader refuses the input. */
+/** Runs the engine. Returns null if the engine's parser rejects the input. */
 type Decide = (input: QuorumInput) => Promise<Decided | null>;
 
 /**
- * Decides an order from facts alone: no clock, and nothing is asked but the engine. Every party must have quorum.
- * A party without quorum decides the order even where another is still open: waiting could change nothing.
+ * Decides an order from its facts alone, without reading the clock or calling anything but the engine. Every
+ * party must have a quorum. One party without a quorum fails the order even if another is undetermined, since
+ * waiting could not change the result.
  * @throws Problem as `Decisions.decide` does
  */
 export const decideOrder = async (
@@ -58,7 +59,7 @@ export const decideOrder = async (
   return { verdict, failureReason, parties, wait };
 };
 
-/** A person is named many times in one decision, and each id is a keyed hash. */
+/** Memoises person ids: each is a keyed hash, and one decision looks up a person many times. */
 const remembering = (idOf: PersonIds): PersonIds => {
   const known = new Map<string, string>();
   return (document) => {
@@ -69,7 +70,8 @@ const remembering = (idOf: PersonIds): PersonIds => {
 };
 
 /**
- * A missing answer comes first: once it is there, the person's doubt may be settled without anyone's review.
+ * Returns why an undetermined order must wait. A missing partner response takes precedence over review,
+ * because it may resolve the doubt by itself.
  */
 const waitOf = (facts: OrderFacts, parties: readonly PartyDecision[]): OrderDecision['wait'] => {
   const [partner] = facts.missing;
@@ -104,11 +106,12 @@ const decideParty = async (
       ? { ...decided, failureReason: personFailure(party.document, records, decided.output) }
       : decided;
   }
-  // The engine is asked even where the partner gave nothing, so that "undetermined" has its reasons on record.
+  // Run the engine even if the partner did not respond, so that the "undetermined" verdict has recorded
+  // reasons.
   const given = powers === 'unavailable' ? unknownPowers : powers;
   const asGiven = await yieldAfter(() => companyInput(facts, given, operators, order.facts.contacts));
   const decided = await decide(asGiven);
-  // An answer that the engine's reader refuses is no answer: deciding by it could only be a guess.
+  // Treat a response that the engine's parser rejects as missing, since deciding from it would be a guess.
   const known = decided ? given : unknownPowers;
   const input = decided ? asGiven : companyInput(facts, known, null, order.facts.contacts);
   return partyDecision(
@@ -154,7 +157,7 @@ const partyDecision = async (
   const { output } = decided;
   const chosen = request.signers ? new Set(request.signers.map(idOf)) : null;
   const signers = await signersOf(decide, input, output, chosen);
-  // The company may sign, but not by the people whom the order names.
+  // True if the company has a quorum, but the signers chosen in the order are not enough.
   const isShort = output.verdict === 'quorum' && signers.size === 0;
   const lapsed = withoutUsableGrant(input, output);
   const status = new Map(output.people.map((person) => [person.id, person]));
@@ -181,7 +184,10 @@ const partyDecision = async (
   };
 };
 
-/** Members none of whose memberships counts. The engine reports that apart from a person's own status. */
+/**
+ * Returns the people who have no usable membership. The engine reports this separately from a person's own
+ * status.
+ */
 const withoutUsableGrant = (
   { groups, rules, at }: QuorumInput,
   { memberships }: QuorumOutput,
@@ -205,12 +211,15 @@ type EnginePerson = QuorumOutput['people'][number];
 
 const reservedBy = new Set(['value_limit', 'period_limit', 'validity', 'suspended']);
 
-/** Held back by a reservation that is understood. One of kind `other` leaves the person uncertain, not reserved. */
+/**
+ * Whether a person is blocked by a structured reservation. A reservation of kind `other` makes the person
+ * uncertain, not reserved.
+ */
 const isReserved = ({ reasons }: EnginePerson): boolean => reasons.some(({ code }) => reservedBy.has(code));
 
 /**
- * Why there is no quorum, in the order of the flow: nobody there, nobody left after reservations, nobody left
- * in the channel, then what the rules say.
+ * Returns the first applicable reason for a missing quorum: no representatives, all blocked by reservations,
+ * none with channel access, and then the rules.
  */
 export const failureReasonOf = ({ people, reasons }: QuorumOutput): FailureReason => {
   if (people.length === 0) return 'no_representatives';

@@ -22,8 +22,8 @@ import { approvalsFor } from '../review/approvals.ts';
 import { partyPower } from './party-act.ts';
 
 /**
- * An answer as evidence: which question (`query`) it answers, and the body as received. `address`: which of the partner's
- * addresses answered, where it has two.
+ * A partner response stored as evidence: the `query` that it answers, and the body as received. If the
+ * partner has two addresses, `address` is the one that responded.
  */
 export type EvidenceItem = RecordedResult & {
   partner: PartnerName;
@@ -31,27 +31,30 @@ export type EvidenceItem = RecordedResult & {
   address?: string | undefined;
 };
 
-/** Where answers are kept before they are used, and found again by a job that was cut off. */
+/** Stores partner responses before they are used, so that a retried job can reuse them. */
 export type EvidenceStore = {
   find: (partner: PartnerName, query: string) => RecordedResult | undefined;
   keep: (items: readonly EvidenceItem[]) => Promise<void>;
 };
 
-/** For decisions that store nothing (`simulate`). */
+/** A no-op evidence store, for decisions that persist nothing (`simulate`). */
 const noEvidence: EvidenceStore = { find: () => undefined, keep: async () => {} };
 
-/** What was asked before, and nothing new: a partner is asked again only what has no answer here. */
+/**
+ * Creates a read-only evidence store. Partners are called only for queries that have no recorded response in
+ * it.
+ */
 export const recordedEvidence = (evidence: readonly EvidenceItem[]): EvidenceStore => {
-  // The newest of each question: `loadOrder` gives them in order of time.
+  // The newest response to each query wins, because `loadOrder` returns them in chronological order.
   const known = new Map(evidence.map((item) => [`${item.partner} ${item.query}`, item]));
   return { ...noEvidence, find: (partner, query) => known.get(`${partner} ${query}`) };
 };
 
 export type PartyFacts = {
   party: OrderParty;
-  /** null for a person; `'unavailable'` where the partner gave no answer. */
+  /** null if the party is a natural person; `'unavailable'` if the partner did not respond. */
   powers: PartyPowers | null | 'unavailable';
-  /** null where the registry was not needed or gave no answer. */
+  /** null if the registry was not needed or did not respond. */
   operators: RegistryOperator[] | null;
   /** Approvals stored in Lastro for this party. Looked up only if something could be in doubt. */
   approvals?: readonly Approval[] | undefined;
@@ -59,22 +62,31 @@ export type PartyFacts = {
 
 export type OrderFacts = {
   parties: PartyFacts[];
-  /** Those who sign for themselves, with spouses and assistants, by CPF. null: the partner gave no answer. */
+  /**
+   * Civil records of people who sign for themselves, and of their spouses and assistants, by CPF. null if the
+   * partner did not respond.
+   */
   records: ReadonlyMap<string, CivilRecord> | null;
-  /** By CPF, as far as they were there when the decision was due: it waits for none, and heeds who is dead. */
+  /**
+   * Contacts by CPF, limited to those that arrived in time. The decision normally does not wait for them, but
+   * takes reported deaths into account.
+   */
   contacts: ReadonlyMap<string, PersonContact>;
-  /** What the parties are called, by document, as far as it was known when the decision was due. */
+  /** Party names by CPF or CNPJ, limited to those that arrived in time for the decision. */
   names: ReadonlyMap<string, string>;
-  /** Partners that gave no answer to what the decision needs, as they failed. Contacts count only with `waitsForContacts`. */
+  /**
+   * Partners that failed to return data that the decision needs, in order of failure. Missing contacts count
+   * only with `waitsForContacts`.
+   */
   missing: PartnerName[];
-  /** Hashes of the answers used, for the certificate. */
+  /** The partner responses used, whose hashes go into the certificate. */
   evidence: EvidenceItem[];
 };
 
 type GatherDeps = {
   partners: Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' | 'companies'> &
     Partial<ApprovalSource>;
-  /** Absent: every partner is asked, and nothing is kept. */
+  /** If absent, every partner is called and no response is stored. */
   evidenceStore?: EvidenceStore | undefined;
   /** Wait for the people system however slow it is: it may report a death or an incapacity. */
   waitsForContacts?: boolean | undefined;
@@ -82,15 +94,19 @@ type GatherDeps = {
   reached?: ((point: string) => void | Promise<void>) | undefined;
 };
 
-/** `createdBy` is the subject who places the order, or would. */
+/** `createdBy` is the subject that places or simulates the order. */
 type Order = { request: Act; terms: OrderTerms; createdBy: string };
 
-/** Contacts and names are asked beside the registry; a decision that is ready waits for them no longer than this. */
+/**
+ * Maximum time that an otherwise ready decision waits for contacts and names, which are fetched in parallel
+ * with the registry.
+ */
 const contactGraceMs = 50;
 
 /**
- * Asks the partners what a decision needs. Every answer is kept as evidence before it is used.
- * A partner that gives no answer is a fact (`missing`), not an error: the engine decides what can be decided.
+ * Fetches the facts for a decision from the partners. Every response is stored as evidence before it is used.
+ * An unavailable partner is reported in `missing` instead of throwing, so that the engine can still decide
+ * what it can.
  */
 export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): Promise<OrderFacts> => {
   const ask = asking(deps.evidenceStore ?? noEvidence, call);
@@ -106,7 +122,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
 
   const documents = documentsToReach(powers, order.terms);
   const contacts = contactsOf(deps, ask, documents, parties);
-  // Whoever throws below leaves without waiting for the contacts; their failure must not end the process.
+  // Prevent an unhandled rejection if the code below throws before awaiting the contacts.
   contacts.catch(() => {});
   const names = namesOf(deps, parties, { powers, records }, call);
   names.catch(() => {});
@@ -122,7 +138,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
     Promise.race([names, late]),
   ]);
   await deps.reached?.('registry-answered');
-  // Contacts may still arrive: from here on they are in none of what this decision says that it used.
+  // Snapshot the evidence, so that contacts arriving later are not listed as used by this decision.
   const evidence = [...ask.used];
   const needsPeople = records === null || (deps.waitsForContacts && !ask.unconfigured.has('people'));
   const missing = [...ask.missing].filter((partner) => partner !== 'people' || needsPeople);
@@ -146,7 +162,10 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
 
 type Asking = ReturnType<typeof asking>;
 
-/** One decision's questions: answered from evidence where it is there, else by the partner. */
+/**
+ * Tracks the partner queries of one decision. Each is served from the evidence if recorded, and otherwise by
+ * the partner.
+ */
 const asking = (evidenceStore: EvidenceStore, call: Call) => {
   const used: EvidenceItem[] = [];
   const fresh: EvidenceItem[] = [];
@@ -156,7 +175,10 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
     used,
     missing,
     unconfigured,
-    /** null: the partner gave no answer that may be used. An answer for which `isEvidence` is false is not stored. */
+    /**
+     * Returns null if the partner gave no usable response. A response for which `isEvidence` is false is not
+     * stored.
+     */
     ask: async <T>(
       partner: PartnerName,
       query: string,
@@ -193,7 +215,10 @@ const asking = (evidenceStore: EvidenceStore, call: Call) => {
   };
 };
 
-/** Whether people may sign for themselves decides, as powers do: it is asked for with them. */
+/**
+ * Fetches the civil records of parties who are natural persons. Like a company's powers, they determine the
+ * verdict, so both are fetched together.
+ */
 const recordsOf = async (
   { partners }: GatherDeps,
   { ask }: Asking,
@@ -239,7 +264,10 @@ const mayRaiseDoubts = ({ representatives, groups, rules }: PartyPowers): boolea
   );
 };
 
-/** Stored approvals are evidence of their own, beside the answer that they add to. */
+/**
+ * Fetches stored approvals for parties whose decision could be in doubt. They are recorded as separate
+ * evidence, next to the powers response.
+ */
 const approvalsOf = async (
   { partners: { approvals } }: GatherDeps,
   { ask }: Asking,
@@ -259,7 +287,10 @@ const approvalsOf = async (
   );
 };
 
-/** Every representative whom a notification could have to reach. People who sign for themselves are known by then. */
+/**
+ * Returns the CPFs of all representatives who may need to be notified. Contacts of people who sign for
+ * themselves come with their civil records.
+ */
 const documentsToReach = (powers: readonly PartyFacts['powers'][], terms: OrderTerms): string[] => {
   const documents = powers.flatMap((found) => {
     // Declared representatives come with their contacts.
@@ -269,7 +300,7 @@ const documentsToReach = (powers: readonly PartyFacts['powers'][], terms: OrderT
   return [...new Set(documents)].sort();
 };
 
-/** Names people in a question that is kept, without their documents. */
+/** Hashes a list of CPFs or CNPJs, so that a stored query can identify them without containing them. */
 export const digest = (documents: readonly string[]): string =>
   hash('sha256', documents.join(' ')).slice(0, 32);
 
@@ -287,7 +318,10 @@ const contactsOf = async (
   return answer && new Map(answer.map((contact) => [contact.document, contact]));
 };
 
-/** The powers service names its companies. Only where it was not asked, or does not say, the registry is. */
+/**
+ * Returns party names from the powers responses and civil records. The registry is called only for companies
+ * that are still unnamed.
+ */
 const namesOf = async (
   { partners }: GatherDeps,
   parties: readonly OrderParty[],
@@ -328,7 +362,7 @@ const operatorsOf = async (
   );
 };
 
-/** Who represents a company and how they may sign, wherever it was learnt. Persons are named by CPF. */
+/** A company's representatives and signing rules, from any source. People are identified by CPF. */
 export type PartyPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'rules' | 'unavailable'> &
   Partial<
     Pick<

@@ -57,7 +57,7 @@ const pulled = async (orderKey: string): Promise<{ id: string; type: string } | 
   return body.messages.find((message) => message.orderKey === orderKey);
 };
 
-// Deliveries are looked for now and then: orders whose messages are waited for at the same time wait once.
+// Deliveries are polled periodically, so these tests run concurrently to share the wait.
 describe.concurrent('the result of an order', () => {
   it('is the same message to readers, webhook and SQS', async () => {
     const order = await desk.decide(orderOf('alone', { callbackUrl: hookOf('same') }));

@@ -12,7 +12,7 @@ export type OrderMessage = {
   at: Date;
 };
 
-/** How the area itself identifies an order. */
+/** The identifiers that the area attached to the order. */
 type Reference = { contractId?: string | null | undefined; metadata?: Record<string, unknown> | null };
 
 /** Adds the order's `contractId` and `metadata` to a message, so that its receiver needs no second request. */
@@ -83,10 +83,12 @@ export const messageOfDecision = (
             signer,
             reasons: output.people.find(({ id: found }) => found === person)?.reasons ?? [],
           })),
-          // Who may sign together, by the ids above. None where a rule forbids the act, whoever would sign.
+          // Valid signer combinations, as person ids. Empty without a quorum, for example if a rule forbids
+          // the act.
           combinations: verdict === 'quorum' ? output.coalitions.minimal : [],
           combinationsTotal: verdict === 'quorum' ? output.coalitions.total : 0,
-          // Of a single party it is the order's own, below; a certificate is most of a message's bytes.
+          // Omitted for a single party: it equals the order's certificate below, and certificates make up
+          // most of a message's size.
           ...(certificates.length > 1 ? { certificate: certificates[index] ?? null } : {}),
         }),
       ),
@@ -96,7 +98,10 @@ export const messageOfDecision = (
   };
 };
 
-/** The end of an order that the engine did not decide: cancelled, abandoned, or undetermined until its time limit. */
+/**
+ * Builds the message for an order that ended without a verdict: cancelled, abandoned, or still undetermined
+ * at its deadline.
+ */
 export const messageOfEnd = ({
   id,
   order: { orderKey, areaId },

@@ -23,10 +23,10 @@ export type NotificationJob = {
   ended?: 'order_withdrawn' | 'order_expired';
 };
 
-/** The round of that last notice. */
+/** The round number of the final notice, sent when an order is withdrawn or expires. */
 const endRound = -1;
 
-/** Asks people to sign an order with quorum, and tells the area of one that was refused. */
+/** Queue of jobs that ask people to sign an order with quorum, or notify the area of a refused order. */
 export const notificationQueue: Queue<NotificationJob> = {
   name: 'notification',
   retryLimit: 40,
@@ -50,16 +50,16 @@ export const notificationFailpoints = [
   'notification-noted',
 ] as const;
 
-/** The recipient that is no person: the area that placed the order. */
+/** Recipient id for the area that placed the order. */
 const areaRecipient = 'area';
 
-/** One message that is owed. `to` is the person's opaque id, or `area`. */
+/** A notification to send. `to` is the person's opaque id, or `area`. */
 type Notice = Pick<Notification, 'template' | 'recipient' | 'reason' | 'message'> & { to: string };
 
 /**
- * What an order owes once it is decided: a request to sign to everybody who is asked, or word of the refusal to the
- * area, as far as the area's parameters want either. The same as `pendingNoticesSql` reads: a repeated call must have the same
- * body, or the partner refuses its key.
+ * Returns the notifications for a decided order: a signature request for each signer, or a refusal notice for
+ * the area, if the area's parameters enable them. Must match `pendingNoticesSql`, because the partner rejects
+ * an idempotency key that is reused with a different body.
  */
 export const noticesOf = (
   { areaId, terms }: Pick<OpenOrder, 'areaId' | 'terms'>,
@@ -92,14 +92,17 @@ export const noticesOf = (
   return [...signers.values()];
 };
 
-/** A message that is owed, as `pendingNoticesSql` and `reminderSql` read it. */
+/** An unsent notification, as returned by `pendingNoticesSql` and `reminderSql`. */
 type PendingNotice = Omit<Notice, 'reason'> & { reason: string | null };
 
 const owedColumns = `destinatario AS "to", modelo AS template, motivo AS reason,
   json_build_object('document', documento, 'name', coalesce(nome, destinatario), 'email', email, 'phone', telefone)
     AS recipient`;
 
-/** The participant `p` of the order `e` is a signer whose signature is still wanted, if only for another party. */
+/**
+ * SQL condition: participant `p` of order `e` is a signer whose signature is still needed, possibly only for
+ * another party.
+ */
 const isWantedSql = `e.${isInStateSql('awaiting_signatures')} AND e.suspensao IS NULL AND p.signatario
   AND (NOT EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = $1 AND a.pessoa_id = p.pessoa_id AND a.motivo_recusa IS NULL)
     OR EXISTS (SELECT FROM partes t, jsonb_array_elements(t.conferencia::jsonb->'completions') c
@@ -127,7 +130,10 @@ const pendingNoticesSql = prepared(
    WHERE NOT EXISTS (SELECT FROM notificacoes n WHERE n.envelope_id = $1 AND n.destinatario = d.destinatario)`,
 );
 
-/** A later round. Who is asked to sign is read now, not when the job was created: the order may have changed since. */
+/**
+ * Selects the recipients of a later notification round. Signers are read when the job runs, because the order
+ * may have changed since it was queued.
+ */
 const reminderSql = `
   SELECT ${owedColumns} FROM (
     SELECT DISTINCT ON (p.pessoa_id) e.area_id, p.pessoa_id AS destinatario, $2 AS modelo, p.documento, p.nome, p.email,
@@ -155,7 +161,7 @@ const readOwed = async (db: Pool, job: NotificationJob): Promise<PendingNotice[]
 type NotifiedOrder = Pick<OpenOrder, 'orderKey' | 'areaId' | 'request' | 'terms'> & {
   parties: StoredParty[];
   deadline: Date | null;
-  /** How often it was decided again. */
+  /** Number of times that the order was re-decided. */
   redecided: number;
 };
 
@@ -199,7 +205,8 @@ type Sent = {
   at: Date;
 };
 
-// Asynchronous: losing the note to a crash of the server only means to ask the partner again, under the same key.
+// Commits asynchronously: if a database crash loses the row, the partner is just called again with the same
+// idempotency key.
 const sentSql = prepared(
   'notification.sent',
   `WITH assincrono AS MATERIALIZED (
@@ -246,9 +253,9 @@ export type Ended = {
 };
 
 /**
- * Sends what a decision owes, right after it. The partner sends once for each idempotency key, so a job that is cut
- * off between sending and noting it may ask again. Answers whether everything was sent: false where a contact is not
- * known yet or the partner gave no answer.
+ * Sends an order's notifications right after its decision. The partner de-duplicates by idempotency key, so a
+ * job interrupted between sending and recording can safely retry. Returns whether all were sent: false if a
+ * contact is still unknown or the partner did not respond.
  */
 export const notifyNow = async (
   deps: NotificationDeps,
@@ -257,7 +264,8 @@ export const notifyNow = async (
 ): Promise<boolean> => {
   const notices = noticesOf(order, decision, failureReason);
   if (notices.length === 0) return true;
-  // A term may have ended in the moment since the decision. The queue then decides again before it asks.
+  // A term may have expired since the decision. In that case the notification queue re-decides the order
+  // before notifying.
   const now = deps.clock();
   if (
     decision.parties.some(({ output }) => output.stableUntil !== null && now >= new Date(output.stableUntil))
@@ -271,7 +279,7 @@ export const notifyNow = async (
   return refused === undefined && known.length === notices.length;
 };
 
-/** Leaves to the notification queue what was not sent yet; does nothing where everything was. */
+/** Queues a notification job if the order has unsent notifications. */
 export const notifyLater = async (
   { db, jobs }: Pick<NotificationDeps, 'db'> & { jobs: Pick<Jobs, 'enqueue'> },
   job: { orderKey: string; requestId: string },
@@ -281,9 +289,9 @@ export const notifyLater = async (
 };
 
 /**
- * Sends what was not sent with the decision. Contacts that it did not wait for are asked for here; without them the
- * job fails and comes back, the order is not touched. One who can't be told does not keep the others from it; the job
- * fails after them, and comes back for that one.
+ * Sends the notifications that were not sent with the decision, first fetching any missing contacts. If that
+ * fetch fails, the job is retried and the order is unchanged. One failed recipient does not block the others:
+ * the job fails afterwards, and its retry covers only that recipient.
  */
 export const notifyParticipants = async (
   deps: NotificationDeps,
@@ -297,7 +305,7 @@ export const notifyParticipants = async (
   if (await learnContacts(deps, orderKey, owed, call)) owed = await readOwed(deps.db, job);
   const order = owed.length > 0 && (await readNotifiedOrder(deps.db, orderKey));
   if (!order) return;
-  // Without a reason there is no such member: a repeated call must have the same body, or the partner refuses its key.
+  // Omit a null `reason`: a retry must send the same body, or the partner rejects its idempotency key.
   const notices = owed.map(({ reason, ...notice }) => (reason === null ? notice : { ...notice, reason }));
   for (const { to } of notices.filter((notice) => !isReachable(notice)))
     deps.log.warn({ orderKey, person: to }, 'participant has no contact details and was not notified');
@@ -306,7 +314,9 @@ export const notifyParticipants = async (
   if (refused) throw refused.reason;
 };
 
-/** Sends at once and notes together what was sent; answers the first failure. */
+/**
+ * Sends the notices concurrently and records the successful ones in one statement. Returns the first failure.
+ */
 const send = async (
   deps: NotificationDeps,
   order: NotifiedOrder,
@@ -315,8 +325,8 @@ const send = async (
 ): Promise<{ refused: PromiseRejectedResult | undefined }> => {
   const { db, partners, clock, reached } = deps;
   const { orderKey, areaId, redecided, terms } = order;
-  // A key must always come with the same body. A new decision has another text, so it gets other keys; and release 0.2
-  // may already have sent an order's first round, without a text.
+  // An idempotency key must always have the same body. A new decision has a different text, so it gets new
+  // keys. Release 0.2 may already have sent an order's first round without a text.
   const again = `${round === 0 ? '' : `:${round === endRound ? 'ended' : round}`}${redecided === 0 ? '' : `:d${redecided}`}`;
   const notices =
     again === '' && terms.powerName === undefined ? bare : await withMessages(deps, order, bare, call);
@@ -338,7 +348,7 @@ const send = async (
   return { refused: answers.find((outcome) => outcome.status === 'rejected') };
 };
 
-/** Asks for the contacts of people who have none stored, and writes them to the participants. False: nobody lacks one. */
+/** Fetches and stores contact details for participants who have none. Returns false if none were missing. */
 const learnContacts = async (
   { db, partners }: NotificationDeps,
   orderKey: string,

@@ -11,7 +11,7 @@ import {
   toStatusEnvelope,
 } from '../model.ts';
 
-/** What became of an order: its end, or that it waits. */
+/** The result of one assembly attempt: a final status, or a wait. */
 export type Outcome = {
   orderKey: string;
   at: Date;
@@ -19,9 +19,9 @@ export type Outcome = {
   failureReason: FailureReason | null;
   wait: OrderDecision['wait'];
   parties: readonly PartyDecision[];
-  /** Certificates by party index, where the order is decided. */
+  /** Certificates by party index, if the order is decided. */
   certificates: readonly string[];
-  /** null: an attempt that found nothing new. */
+  /** The timeline event, or null if the attempt changed nothing. */
   event: { type: string; detail: Record<string, unknown> } | null;
   message: { id: string; type: string; body: string } | null;
 };
@@ -40,25 +40,27 @@ const writeOutcomes = async (db: Db, outcomes: readonly Outcome[]): Promise<bool
 };
 
 /**
- * Writes what was decided: status, parties, people, event, message and audit, in one statement and only
- * while the order is still open. Answers whether it was: a twin of the job, or a cancellation, may have
- * come first, and then nothing at all is written.
+ * Writes an outcome (status, parties, people, event, message and audit row) in one statement, if the order is
+ * still open. Returns false and writes nothing if a duplicate job or a cancellation closed the order first.
  */
 export const writeOutcome = async (tx: Tx, outcome: Outcome): Promise<boolean> => {
   const [written] = await writeOutcomes(tx, [outcome]);
   return written ?? false;
 };
 
-/** The same where nothing else belongs to the transaction: the outcomes of other orders share it. */
+/**
+ * Like `writeOutcome`, but batched with other orders' outcomes. Use it if nothing else must be in the same
+ * transaction.
+ */
 export const writeOutcomeInBatch = batched(writeOutcomes);
 
-// Rows in the columns of the tables, with the number of their outcome in the batch.
+// The row builders use the tables' column names. `n` is the outcome's index in the batch.
 
 const orderRow = (outcome: Outcome, n: number) => ({
   n,
   envelope_id: outcome.orderKey,
   status_envelope: toStatusEnvelope(outcome.status),
-  // What was never decided must not read as "no quorum" to whoever counts.
+  // null for undecided orders, so that reports do not count them as "no quorum".
   coro_completo:
     outcome.status === 'processing' || outcome.failureReason === 'undetermined'
       ? null
@@ -114,7 +116,8 @@ const personRows = ({ parties }: Pick<Outcome, 'parties'>, n: number) =>
     })),
   );
 
-// Everything hangs on the row that the update gives back: of two outcomes of one order, one at most.
+// Every insert depends on the row that the UPDATE returns, so at most one of two outcomes for the same order
+// is written.
 const outcomesSql = prepared(
   'orders.outcomes',
   `
@@ -199,8 +202,8 @@ export const replaceParties = async (
 };
 
 /**
- * Forgets the parties of an earlier, undetermined attempt, before the next one writes its own. Locks the order,
- * and touches nothing once it is decided: a twin of the job may have been faster.
+ * Locks an open order and deletes the parties of its earlier, undetermined attempt. Does nothing if the order
+ * is already decided, for example by a duplicate job.
  */
 export const deleteParties = async (tx: Tx, orderKey: string): Promise<void> => {
   await tx.query(

@@ -5,8 +5,8 @@ import type { PersonIds } from '../person-ids.ts';
 import type { OrderFacts, PartyPowers } from './facts.ts';
 
 /**
- * What orders with quorum have used of the limits that a company's representatives have over a period, in cents: since
- * the start of the day, the week (Monday), the month, the quarter, the half year and the year in São Paulo.
+ * A representative's usage of period limits by orders with quorum, in cents, since the start of the day, week
+ * (Monday), month, quarter, half year and year in São Paulo.
  */
 export type LimitUse = {
   /** The company whose record has the grant, which may be a holding or the head office of the order's party. */
@@ -76,8 +76,8 @@ export const withDelegators = (people: Iterable<string>, groups: readonly Group[
   return charged;
 };
 
-// An order that was decided before a limit was entered has no row for it. Its use is read from whom it asked to sign.
-// Among such orders that are open, the older has the first claim.
+// An order decided before a limit was entered has no usage row, so its usage is derived from its signers.
+// Among such orders that are still open, older ones take priority.
 const usesSql = prepared(
   'limits.uses',
   `WITH anterior AS (
@@ -129,10 +129,10 @@ const usesSql = prepared(
 type UseQuery = { at: Date; idOf: PersonIds; orderKey?: string; signedAt?: Date };
 
 /**
- * What was used in the periods that contain `at`; without a query where no party has such limits.
- * @param orderKey the order that is being decided, which does not count against itself
- * @param signedAt for a past signature: leaves out use after `at` of a limit that the order has reserved, and use after
- * the signature of any other
+ * Returns limit usage in the periods that contain `at`. Skips the query if no party has period limits.
+ * @param orderKey the order being decided, which does not count against itself
+ * @param signedAt for a past signature: excludes usage after `at` for limits that the order has reserved, and
+ * usage after the signature for other limits
  */
 export const readUses = async (
   db: Db,
@@ -162,7 +162,7 @@ export const lockLimits = async (tx: Tx, companies: readonly string[]): Promise<
 const matches = (list: readonly string[] | undefined, value: string | null): boolean =>
   !list || list.length === 0 || (value !== null && list.includes(value));
 
-/** A reservation with what was used of it, where it is a limit over a period. */
+/** Fills in `usedCents` if the reservation is a period limit. */
 export const withUse = (
   reservation: Reservation,
   { company, person }: Pick<LimitUse, 'company' | 'person'>,

@@ -6,21 +6,22 @@ import { type Relative, relativeDoubts, withRelative } from '../review/relatives
 import { applyResolutions } from '../review/resolution.ts';
 import { type InputFacts, inputBase } from './quorum-input.ts';
 
-/** By CPF, with spouses and assistants. null: the people system gave no answer. */
+/** Civil records by CPF, including spouses and assistants. null if the people system did not respond. */
 export type CivilRecords = ReadonlyMap<string, CivilRecord> | null;
 
 const doubt = (text: string): Reservation => ({ kind: 'other', text });
 
 /**
- * What the engine is asked about a person who signs for themselves, in rules of the desk itself:
- * alone from the 18th birthday, or the 16th where emancipated; with their assistants between the two, or under
- * guardianship (Civil Code, arts. 3 to 5, 1.690 and 1.767); not at all where the people system does not know them, or
- * knows that they are dead or represented. What that system leaves open is for a reviewer.
+ * Builds the engine input for a person who signs for themselves, using Lastro's built-in rules. A person
+ * signs alone from age 18, or 16 if emancipated. They sign with their assistants between 16 and 18, or under
+ * guardianship (Civil Code, arts. 3 to 5, 1.690 and 1.767). They cannot sign if the people system does not
+ * know them, or lists them as dead or represented. Missing data goes to a reviewer.
  *
- * A married guarantor who gives a fiança needs the spouse, unless their property is separate by pact (Civil Code,
- * art. 1.647, III; STJ, Súmula 332). An aval on a bank credit note does not (STJ, AREsp 1.894.187).
+ * A married guarantor who gives a fiança needs the spouse, unless their property is separate by prenuptial
+ * agreement (Civil Code, art. 1.647, III; STJ, Súmula 332). An aval on a bank credit note does not (STJ,
+ * AREsp 1.894.187).
  *
- * `documents` are the CPFs of the input's people, in their order. `relatives` are those whom a reviewer named.
+ * `documents` are the CPFs of the input's people, in order. `relatives` are the people whom a reviewer named.
  */
 export const personInput = (
   facts: InputFacts,
@@ -85,7 +86,7 @@ const cannotSign = ({ alive, capacity }: CivilRecord): boolean =>
 
 const hasAssistants = ({ assistants }: CivilRecord): boolean => assistants === null || assistants.length > 0;
 
-/** The rules by which a person may sign, each for the time of life in which it holds. */
+/** Returns a person's signing rules, each valid for the age range in which it applies. */
 const rulesFor = (
   power: string,
   person: CivilRecord,
@@ -100,7 +101,7 @@ const rulesFor = (
     id: 'assisted-signature',
     from: sixteenth,
     to: capacity === 'assisted' ? null : eighteenth,
-    // Who assists is not known: somebody has to read it.
+    // If the assistants are unknown, a reviewer must decide.
     ...(assistants
       ? { alternatives: [{ id: 'assisted', mandatory: signers(assistants) }] }
       : { coverage: 'unknown' }),
@@ -115,7 +116,7 @@ const rulesFor = (
   return birthdays && !emancipated && hasAssistants(person) ? [own, assisted] : [own];
 };
 
-/** Until when nobody's help lets the person sign. */
+/** Returns a reservation that blocks a person until they are old enough to sign, even with assistance. */
 const tooYoung = (person: CivilRecord): Reservation[] => {
   if (!person.birthdays) return [];
   const { sixteenth, eighteenth } = person.birthdays;
@@ -148,7 +149,10 @@ const spouseOf = (
   return { needed: records.get(spouse)?.alive === false ? [] : [spouse], doubts: [] };
 };
 
-/** Spouses and parents need not be clients of the bank: who is not known is no refusal, but has to be looked at. */
+/**
+ * Returns the doubts about a spouse or assistant. They need not be clients of the bank, so an unknown one
+ * leads to a review instead of a refusal.
+ */
 const helperDoubts = (person: CivilRecord | undefined): Reservation[] => {
   if (!person) return [doubt(relativeDoubts.unlisted)];
   if (cannotSign(person) || person.capacity === 'assisted')
@@ -156,7 +160,7 @@ const helperDoubts = (person: CivilRecord | undefined): Reservation[] => {
   return capacityDoubts(person);
 };
 
-/** Why a person may not sign for themselves, where the engine found no quorum. */
+/** Returns the failure reason for a natural person for whom the engine found no quorum. */
 export const personFailure = (
   document: string,
   records: CivilRecords,

@@ -9,7 +9,7 @@ import type { OrderRequest } from '../request/request.ts';
 import type { BoundResolution } from '../review/resolution.ts';
 import { companyInput } from './quorum-input.ts';
 
-/** Of a company whose only representative signs alone. */
+/** Builds the engine input for a company whose only representative signs alone. */
 const inputOf = (contacts: readonly PersonContact[], settlements: BoundResolution[] = []): QuorumInput =>
   companyInput(
     {

@@ -20,23 +20,26 @@ export type InputFacts = {
   party: OrderParty;
   at: Date;
   settlements: readonly BoundResolution[];
-  /** What was used of limits over a period. */
+  /** Usage of period limits so far. */
   uses: readonly LimitUse[];
   idOf: PersonIds;
   /** Approvals stored in Lastro for this party. */
   approvals?: readonly Approval[] | undefined;
 };
 
-/** A representative who is dead on record signs nothing unseen: the record may be of another one, or wrong. */
+/**
+ * Sends a representative who is recorded as dead to review, because the record may be wrong or belong to
+ * someone else.
+ */
 const deceased: Reservation = { kind: 'other', text: 'Consta como pessoa falecida no sistema de pessoas.' };
 
 const incapable: Reservation = { kind: 'other', text: 'Consta como pessoa sem capacidade civil plena.' };
 
-/** As decisions and certificates name it. */
+/** Returns the party's label in decisions and certificates. */
 export const partyName = (party: OrderParty): string =>
   party.role === 'requester' ? 'requester' : `guarantor-${party.index}`;
 
-/** What the inputs of all parties of an order have in common. */
+/** Returns the engine input fields shared by all parties of an order. */
 export const inputBase = ({ orderKey, request, terms, party, at, idOf }: InputFacts) => ({
   // Declared rules (`signing`) are version 1 unless they say otherwise.
   ...(terms.consultsPowers || request.openAmount ? { version: 2 as const } : {}),
@@ -53,9 +56,9 @@ export const inputBase = ({ orderKey, request, terms, party, at, idOf }: InputFa
 });
 
 /**
- * What the engine is asked about a company. It gets every representative, with reservations and operator
- * facts, never a filtered list: `all` and `majority` count the registered members.
- * `operators` is null where the registry was needed and did not answer; `contacts` are those that were there in time.
+ * Builds the engine input for a company. It includes every representative, with reservations and operator
+ * facts, because `all` and `majority` count the registered members. `operators` is null if the registry was
+ * needed and did not respond. `contacts` holds only those that arrived in time.
  */
 export const companyInput = (
   order: InputFacts,
@@ -126,19 +129,23 @@ export const companyInput = (
   return withPrecedence(reuseAnswers(reviewed, approvals, facts), powers.precedence);
 };
 
-/** What a person's own record says against their signing for anybody. */
+/** Returns reservations for a representative whose personal record shows death or incapacity. */
 const doubtsAbout = (
   contact: PersonContact | CivilRecord | undefined,
   { id, own, at }: { id: string; own: readonly BoundResolution[]; at: Date },
 ): Reservation[] => {
-  // What a reviewer has settled stands where the people system is too slow to say it again.
+  // If the people system did not respond in time, restore the doubts that a reviewer has resolved, so that
+  // those resolutions still apply.
   if (!contact) return [deceased, incapable].filter((doubt) => isReviewed(own, id, doubt));
   const from = capableFrom(contact);
   const isIncapable = from === null || (from !== undefined && at.getTime() < Date.parse(from));
   return [...(contact.alive === false ? [deceased] : []), ...(isIncapable ? [incapable] : [])];
 };
 
-/** A representative who also signs for themselves in this order is known by the civil record. */
+/**
+ * Returns when a person gains full capacity. A representative who is also a party of the order has a civil
+ * record instead of a contact.
+ */
 const capableFrom = (contact: PersonContact | CivilRecord): PersonContact['capableFrom'] => {
   if (!('capacity' in contact)) return contact.capableFrom;
   const { capacity, emancipated, birthdays } = contact;
@@ -159,9 +166,9 @@ const operatorOf = (found: RegistryOperator | undefined): Operator => ({
 });
 
 /**
- * An alternative that excludes the requester can't be read where nobody says who asks. Taking it as it is
- * would let the requester sign, dropping it would read as "no quorum": so it becomes a rule that nobody
- * could read, and a person decides.
+ * Moves alternatives that exclude the requester into a rule that needs review, for orders that do not name
+ * their requester. Keeping them would let the requester sign, and dropping them would wrongly yield "no
+ * quorum".
  */
 const splitByRequester = (rule: Rule): Rule[] => {
   const alternatives = rule.alternatives ?? [];

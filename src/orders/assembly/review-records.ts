@@ -12,8 +12,8 @@ export type RecordedResolution = {
 };
 
 /**
- * A review as certificates bind it: by the SHA-256 of its canonical JSON. It is rebuilt from `revisoes` whenever it is
- * needed, so its members must never change for a stored review.
+ * A review in the form that certificates bind by the SHA-256 of its canonical JSON. It is rebuilt from
+ * `revisoes` on demand, so its fields must never change for a stored review.
  */
 export type ReviewRecord = {
   id: string;
@@ -27,7 +27,7 @@ export type ReviewRecord = {
   settlements: RecordedResolution[];
 };
 
-/** The records of the order `e`, oldest first, as a JSON array. */
+/** SQL for the review records of order `e`, oldest first, as a JSON array. */
 export const reviewRecordsSql = `to_json(ARRAY(
   SELECT json_build_object('id', r.revisao_id, 'orderKey', r.envelope_id, 'reviewer', r.autor,
     'reviewedAt', to_char(r.data_revisao AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'),

@@ -71,7 +71,9 @@ const decided = async (company: string, change: Partial<OrderRequest> = {}): Pro
   );
 };
 
-/** Everybody in a combination, by a second way of deciding where it can. */
+/**
+ * Returns everyone in a valid combination. Small inputs use the brute-force engine as an independent check.
+ */
 const inCombinations = (input: QuorumInput): Set<string> => {
   const output = input.people.length <= 6 ? decideByBruteForce2(input) : decide({ ...input, limit: 1_000 });
   return new Set(output.coalitions.minimal.flat());
@@ -79,7 +81,7 @@ const inCombinations = (input: QuorumInput): Set<string> => {
 
 type Companies = { cnpj: string }[];
 
-/** In this thread. */
+/** Runs the engine in the current thread. */
 const decisions = { decide: async (_: string, input: QuorumInput) => decideInput(input) };
 
 describe('who is asked to sign', () => {
@@ -99,7 +101,7 @@ describe('who is asked to sign', () => {
       expect(asked, cnpj).toEqual(expected);
       if (party.participants.some(({ enabled, signer }) => enabled && !signer)) withOthers++;
     }
-    // Else the property would hold of a desk that asks everybody who is enabled.
+    // Without such companies, an implementation that asks every enabled person would also pass.
     expect(withOthers).toBeGreaterThan(5);
   }, 300_000);
 

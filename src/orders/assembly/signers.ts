@@ -1,11 +1,15 @@
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 
-/** As many combinations as the engine lists at all; of a company with more, those of the first thousand are asked. */
+/**
+ * The engine's maximum number of listed combinations. If a company has more, only people in the first
+ * thousand are asked to sign.
+ */
 const maxListed = 1_000;
 
 /**
- * Who is asked to sign: everybody who is in a combination, or, where the order says who shall sign (`chosen`, opaque
- * ids), those of them who are in one that the chosen complete among themselves. Empty where there is none.
+ * Returns the people to ask for a signature: everyone in a valid combination. If the order names its signers
+ * (`chosen`, opaque ids), only combinations made up entirely of them count. Empty if there is no such
+ * combination.
  */
 export const signersOf = async (
   decide: (input: QuorumInput) => Promise<{ output: QuorumOutput } | null>,
@@ -16,7 +20,7 @@ export const signersOf = async (
   const { total, minimal } = output.coalitions;
   if (output.verdict !== 'quorum') return new Set();
   if (!chosen && total === minimal.length) return new Set(minimal.flat());
-  // The others are held back, not left out: rules that ask for a majority count them all the same.
+  // Suspend the other people instead of removing them, because majority rules still count them.
   const people = chosen
     ? input.people.map((person) =>
         chosen.has(person.id) ? person : { ...person, reservations: [{ kind: 'suspended' as const }] },

@@ -27,7 +27,8 @@ const writeRecord = (sheet: Sheet, party: PartyView, index: number): void => {
       hash,
     ]),
   ]);
-  // Its opening says in the present tense whether the act may be signed, which is for the first page to say.
+  // Skip the explanation's opening, which says in the present tense whether the act may be signed. The first
+  // page states that.
   const [, , ...record] = party.explanation.trim().split('\n\n');
   for (const paragraph of record) {
     const lines = paragraph.split('\n');

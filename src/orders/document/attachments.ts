@@ -21,7 +21,10 @@ const json = (name: string, description: string, value: unknown): Attachment => 
   text: canonicalJson(value),
 });
 
-/** Everything that a third party needs to check the order: certificates, inputs, reviews, and the manifest that lists them. */
+/**
+ * Builds the attachments that a third party needs to verify the order: certificates, inputs, reviews, and a
+ * manifest that lists them.
+ */
 export const attachmentsOf = async (
   { db, keys }: { db: Pool; keys: SigningKeys },
   { orderKey, verdict, signingState, certificate, parties }: OrderView,
@@ -35,7 +38,7 @@ export const attachmentsOf = async (
     json(`revisao-${index + 1}.json`, `Revisão ${index + 1}`, review),
   );
   const proofs = parties.map((party, index) => {
-    // The order's own certificate keeps the name that it has always had.
+    // The order's own certificate has no suffix, for compatibility with earlier documents.
     const suffix = party.certificate === certificate ? '' : `-${index + 1}`;
     return {
       certificate: jws(

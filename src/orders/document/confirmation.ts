@@ -12,7 +12,10 @@ import { holdReasonSchema, signingStateSchema } from '../signing/schema.ts';
 import { isOverdue, readSigning } from '../signing/state.ts';
 import { isOrderKey } from '../view/find-orders.ts';
 
-/** Derived from the certificate, so it cannot be guessed and is not stored. `3F2A-…`, 80 bits. */
+/**
+ * Returns a document's 80-bit verification code (`3F2A-…`). It is derived from the certificate, so it cannot
+ * be guessed and is not stored.
+ */
 export const codeOf = (certificate: string): string =>
   hash('sha256', certificate)
     .slice(0, 20)
@@ -65,7 +68,7 @@ type PartyRow = {
   estavel: string | null;
 };
 
-/** The decision, current or not, whose document has this code. */
+/** Finds the current or superseded decision whose document has this code. */
 const findDecision = async (db: Pool, orderKey: string, code: string) => {
   const { rows } = await db.query<PartyRow>(
     `SELECT decisao, max(decisao) OVER () AS ultima, veredito, certificado, saida::json->>'stableUntil' AS estavel FROM (
@@ -86,7 +89,10 @@ const findDecision = async (db: Pool, orderKey: string, code: string) => {
   return undefined;
 };
 
-/** The public check of a document. @throws Problem `not-found`, whether the order or the code is wrong */
+/**
+ * Verifies a document's code for the public endpoint. @throws Problem `not-found`, whether the order or the
+ * code is wrong
+ */
 export const confirm = async (
   { db, jwks, clock }: { db: Pool; jwks: () => Promise<PublicJwks>; clock: () => Date },
   orderKey: string,

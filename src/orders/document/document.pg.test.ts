@@ -163,7 +163,7 @@ it('binds a review, and names its reservation, reviewer and document', async () 
     status: 'verified',
     document: { reviews: 1 },
   });
-  // Certificates that were issued bind exactly these members.
+  // Certificates already issued hash exactly these fields, so they must not change.
   expect(Object.keys(JSON.parse(attachmentOf(issued, 'revisao-1.json') ?? ''))).toEqual(
     'document evidence id orderKey reason reviewedAt reviewer settlements'.split(' '),
   );

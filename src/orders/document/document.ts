@@ -42,13 +42,13 @@ const decisionDocument = async (deps: DocumentDeps, reader: Reader, orderKey: st
   );
   const code = codeOf(order.certificate);
   const at = deps.clock();
-  // Loaded with the first document: font shaping is a lot of code.
+  // Imported lazily, because the font shaping code is large.
   const { decisionPages } = await import('./pages.ts');
   const pages = await decisionPages({
     order,
     bank: deps.bank,
     at,
-    // Without them the document prints the keys.
+    // If the domains partner is unavailable, the document prints keys instead of names.
     domains: domains?.value ?? { platforms: [], signatureMethods: [], powers: [] },
     area: areas[0]?.name ?? order.areaId,
     verification: { url: deps.publicUrl + verificationPath(orderKey, code), code },
@@ -60,7 +60,7 @@ const decisionDocument = async (deps: DocumentDeps, reader: Reader, orderKey: st
   return signer.sign(pages, at);
 };
 
-/** The decision as a document, and the public check for whoever holds it. */
+/** HTTP routes to download a decision as a PDF, and to verify it publicly by its code. */
 export const documentRoutes =
   (deps: DocumentDeps): Routes =>
   (app) => {

@@ -11,7 +11,7 @@ import { type Cell, colours, margins, openSheet, type Sheet } from './sheet.ts';
 
 export type DecisionDocument = {
   readonly order: OrderView;
-  /** The names of keys, as far as they are known. */
+  /** Display names of platforms, signature methods and powers, where known. */
   readonly domains: Pick<ReferenceData, 'platforms' | 'signatureMethods' | 'powers'>;
   readonly area: string;
   readonly bank: string;
@@ -25,7 +25,7 @@ const words = orderWordings['pt-BR'];
 const money = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 const qrSide = 72;
 
-/** What fits on one page for one party; the annex lists the rest. */
+/** Limits that keep one party on one page. The annex lists the rest. */
 const max = { combinations: 6, people: 8, remedies: 3 };
 
 const tones = {

@@ -97,7 +97,7 @@ export const openSheet = (document: PDFKit.PDFDocument) => {
         x += cell.width * fullWidth;
       }
     });
-    // A cell that is taller than a page has run over, and the next row follows its end.
+    // If a cell overflowed onto a new page, the next row starts where that cell ended.
     if (document.page === page) document.y = top + height + padding;
   };
 

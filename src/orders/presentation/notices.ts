@@ -12,7 +12,7 @@ const maxCombinations = 20;
 
 type PresentedParty = Pick<StoredParty, 'role' | 'name' | 'verdict'> & { presentation: Presentation };
 
-/** What a notification is about. */
+/** The order data from which a notification is rendered. */
 export type NoticeSubject = Pick<OpenOrder, 'request' | 'terms'> & {
   parties: readonly PresentedParty[];
   deadline: Date | null;

@@ -25,7 +25,7 @@ export type PresentedOrder = {
 
 type State = Omit<OrderPresentation, 'signable' | 'signersDeclared' | 'lastValidDay'>;
 
-/** The party whose decision changes first. */
+/** Returns the party whose decision expires first. */
 const firstToLapse = (parties: readonly Party[]): Party | undefined =>
   parties
     .filter(({ presentation }) => presentation.lastValidDay !== null)
@@ -34,7 +34,10 @@ const firstToLapse = (parties: readonly Party[]): Party | undefined =>
         Date.parse(one.decision.stableUntil ?? '') - Date.parse(other.decision.stableUntil ?? ''),
     )[0];
 
-/** A guarantor's headline says whose it is. That of a person with a quorum already starts with their name. */
+/**
+ * Prefixes a guarantor's headline with their role and name. The headline of a person with a quorum already
+ * starts with the name.
+ */
 const headlineOf = ({ role, type, name, document, verdict, presentation }: Party): string => {
   if (role === 'requester') return presentation.headline;
   const who = type === 'person' && verdict === 'quorum' ? '' : ` ${name ?? document}`;
@@ -53,7 +56,7 @@ const withQuorum = (
 ): Pick<State, 'headline' | 'details'> => {
   const validity = firstToLapse(parties)?.presentation.validity;
   return {
-    // The requester's signature alone must not read as enough.
+    // Mention the guarantors, so that the requester's signature does not appear sufficient.
     headline:
       first.presentation.headline + (parties.length > 1 ? words.andGuarantors(parties.length - 1) : ''),
     details: [
@@ -212,7 +215,10 @@ const stateOf = (order: PresentedOrder, words: OrderWording): State => {
     : { tone: 'good', label: words.label.quorum, ...withQuorum(parties, party, words) };
 };
 
-/** The state of an order as people read it. How it ended comes first, whatever was decided about its parties. */
+/**
+ * Builds the human-readable state of an order. An ending, such as a cancellation, takes precedence over the
+ * parties' verdicts.
+ */
 export const presentOrder = (
   order: PresentedOrder,
   { consultsPowers }: Pick<OrderTerms, 'consultsPowers'>,

@@ -1,2 +1,2 @@
-// The same tests with more random cases, and a PDF for every case.
+// Runs `presentation.pg.test.ts` with more random cases, and a PDF for every case.
 import './presentation.pg.test.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { presentationSchema } from '../../quorum/quorum.ts';
 
-/** A party's presentation, with what only its order knows. */
+/** A party's presentation, extended with its role and reviews in the order. */
 export const partyPresentationSchema = presentationSchema
   .extend({
     role: z.string().describe('The role in words, such as "Fiador" or "Avalista".'),
@@ -11,7 +11,7 @@ export const partyPresentationSchema = presentationSchema
   })
   .meta({ title: 'PartyPresentation' });
 
-/** The state of a whole order as people read it. */
+/** The human-readable state of a whole order. */
 export const orderPresentationSchema = z
   .object({
     tone: z

@@ -9,7 +9,7 @@ import { readStandards } from './check-order.ts';
 
 export type Areas = z.output<typeof areasSchema>;
 
-/** The areas that a caller may use, with the names that the desk knows from the orders it took. */
+/** Returns the areas that a caller may use, with their names where earlier orders have stored them. */
 export const findAreas = async (
   { db }: { db: Pool },
   { principal }: Pick<Caller, 'principal'>,
@@ -29,8 +29,8 @@ type Named = { key: string; name: string };
 export type AreaStandards = z.output<typeof standardsSchema>;
 
 /**
- * What an order of the area may say, for who fills in a form. `placeOrder` checks it again by the standards of its
- * own moment.
+ * Returns the values that an order of the area may use, for building a form. `placeOrder` validates again
+ * against the standards then in force.
  * @throws Problem `forbidden`, `not-found`, `partner-unavailable`
  */
 export const areaStandards = async (
@@ -43,7 +43,10 @@ export const areaStandards = async (
   return standardsOf(parameters.value, domains.value);
 };
 
-/** Keys that the area allows and the domains have: another one would be refused. */
+/**
+ * Keeps only keys that the area allows and that exist in the reference data, since any other would be
+ * rejected.
+ */
 const standardsOf = (area: AreaParameters, domains: ReferenceData): AreaStandards => {
   const { areaId, name, active, requesterTypes, amount, guarantors, maxRepresentatives, callbackAllowed } =
     area;

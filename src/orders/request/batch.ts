@@ -9,12 +9,12 @@ import { simulateOrder } from '../simulation.ts';
 import type { checkedOrdersSchema } from '../view/desk-schema.ts';
 import { checkOrder } from './check-order.ts';
 
-/** Rows of one client that are worked on at once: the partners have others to answer, too. */
+/** Number of batch rows processed concurrently. Kept low, because the partners also serve other clients. */
 const atOnce = 4;
 
 export type CheckedRow = z.output<typeof checkedOrdersSchema>['items'][number];
 
-/** What each row of a spreadsheet would be as an order; nothing is stored. */
+/** Validates and simulates each row of a batch, without storing anything. */
 export const checkOrders = (
   deps: DecidingDeps,
   reader: Reader,
@@ -41,12 +41,14 @@ export const checkOrders = (
     }
   });
 
-/** Header keys have no spaces: a row's key is nobody else's. */
+/**
+ * Derives a row's idempotency key. Keys from the header cannot contain spaces, so it cannot collide with one.
+ */
 const keyOfRow = (key: string, row: number): string => `${key} ${row}`;
 
 /**
- * Creates all orders of a spreadsheet, or none where one of them is not valid. Cut off in the middle it is repeated under
- * the same key: what is there is answered again, and only the rest is created.
+ * Creates all orders of a batch, or none if any is invalid. If interrupted, it can be retried with the same
+ * key: existing orders are replayed, and only the rest are created.
  * @throws Problem `validation-failed` with pointers such as `/orders/3/amountCents`; `idempotency-key-reused`
  */
 export const placeOrders = async (
@@ -68,7 +70,8 @@ export const placeOrders = async (
       throw new Problem('validation-failed', 'Nothing was created; see violations.', {
         violations: violations.slice(0, maxViolations),
       });
-    // From here on the key belongs to these rows: others under it would be created beside them.
+    // Bind the key to these rows, so that a retry with different rows is rejected instead of creating more
+    // orders.
     await storeResponse(deps.db, key, { status: 201, location: '', body: '' }, now);
   }
   return mapSettled([...orders.entries()], atOnce, async ([row, order]) => {

@@ -21,8 +21,8 @@ import type { OrderRequest } from './request.ts';
 import { checkStandards } from './standards.ts';
 
 /**
- * The standards of an area, for who may use it, and the bank's domains; the desk keeps what they are called. null: the
- * bank has no such area.
+ * Checks that the caller may use the area, fetches its parameters and the bank's reference data, and stores
+ * their names. `parameters.value` is null for an unknown area.
  * @throws Problem `forbidden`, `partner-unavailable`
  */
 export const readStandards = async (
@@ -39,7 +39,7 @@ export const readStandards = async (
   ]).catch((error: unknown) => {
     throw partnerProblem(error);
   });
-  // From the cache they were kept by whoever asked for them, an order or not.
+  // Cached responses were already stored by the request that fetched them.
   if (parameters.value && !(parameters.fromCache && domains.fromCache))
     await upsertDimensions(db, parameters.value, domains.value);
   return { parameters, domains };
@@ -49,7 +49,9 @@ const readInThread = openFairThreads<Uint8Array, ReadOrder>(new URL('./read-orde
 
 export type AcceptedOrder = { request: OrderRequest; terms: OrderTerms; limitSeconds: number };
 
-/** Reads a body and holds it against the area's standards; every violation is reported at once. */
+/**
+ * Parses a request body and validates it against the area's standards. All violations are reported together.
+ */
 export const checkOrder = async (
   { db, partners, callbackProblem }: OrdersDeps,
   caller: Caller,
@@ -61,7 +63,7 @@ export const checkOrder = async (
     : readOrder(body));
   if (request.areaId === undefined) throw refused(violations);
   const { parameters, domains } = await readStandards({ db, partners }, caller, request.areaId);
-  // A field that is wrong in itself is not missing as well.
+  // Do not also report an invalid field as missing.
   const isWrong = (field: string): boolean =>
     violations.some(({ pointer }) => pointer.startsWith(`${field}/`));
   const broken = checkStandards(request, parameters.value, domains.value);
@@ -94,7 +96,7 @@ const powerTerms = (
   }),
 });
 
-/** What holds for an act of the area. */
+/** Returns the order terms for a power and platform under the area's parameters. */
 export const termsOf = (
   request: Pick<OrderRequest, 'power' | 'platform'>,
   parameters: AreaParameters,
@@ -125,7 +127,7 @@ export const refused = (violations: { pointer: string; message: string }[]): Pro
     },
   );
 
-/** What a client is told where a partner gives no answer; other errors stay themselves. */
+/** Converts PartnerUnavailable into an HTTP problem. Other errors are returned unchanged. */
 export const partnerProblem = (error: unknown): unknown =>
   error instanceof PartnerUnavailable ? partnerUnavailableProblem(error.partner, error.retryAfterMs) : error;
 

@@ -41,8 +41,9 @@ const usesVersion2 = (value: unknown): boolean =>
 const isVersion2 = (signing: Signing | undefined): boolean => signing?.version === 2 || usesVersion2(signing);
 
 /**
- * What a request declares of one company, in the form of a source's answer. A CNPJ that the groups or rules name is a
- * company that acts as representative. `checkDeclaredSigning` has checked the form when the order was accepted.
+ * Returns the powers that a request declares for one company, in the form of a partner response. A CNPJ named
+ * in the groups or rules is a company that acts as representative. `checkDeclaredSigning` validated the form
+ * when the order was accepted.
  */
 export const declaredPowers = (request: Declaration, company: string): DeclaredPowers => {
   const isOwn = ({ party = request.requester.document }: { party?: string | undefined }) => party === company;

@@ -80,7 +80,7 @@ describe('all that is wrong is told at once, each with its place', () => {
       }),
     );
     expect(answer.status).toBe(422);
-    // The list is wrong, and not told to be missing as well.
+    // An invalid list is not also reported as missing.
     expect(pointersOf(answer).filter((one) => one.startsWith('/representatives'))).toEqual([
       '/representatives/0/email',
     ]);

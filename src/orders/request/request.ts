@@ -40,7 +40,7 @@ const representative = z.strictObject({
   party: cnpj.optional().describe('The company represented. Default: the requester.'),
 });
 
-// Rules and groups are checked by the quorum engine, the only reader of their form; here only their outline.
+// Only the outline is checked here. The quorum engine's parser validates rules and groups in full.
 const signing = z.strictObject({
   party: cnpj.optional().describe('The company that these rules belong to. Default: the requester.'),
   groups: z.array(z.record(z.string(), z.unknown())).max(200),
@@ -66,7 +66,10 @@ const signing = z.strictObject({
     ),
 });
 
-/** The body of `POST /v1/orders`. Documents lose their punctuation; persons in `signing` are named by CPF. */
+/**
+ * The body of `POST /v1/orders`. Punctuation is stripped from CPFs and CNPJs. People in `signing` are
+ * identified by CPF.
+ */
 export const orderRequestSchema = z.strictObject({
   areaId: key,
   contractId: text(64).optional(),
@@ -104,7 +107,10 @@ export const orderRequestSchema = z.strictObject({
 export type OrderRequest = z.output<typeof orderRequestSchema>;
 export type Party = z.output<typeof party>;
 
-/** What a decision looks at: an order without how it is signed, and without what becomes of its result. */
+/**
+ * The fields of an order that affect its decision. Excludes the signature method and the delivery of the
+ * result.
+ */
 export type Act = Pick<
   OrderRequest,
   | 'platform'
@@ -124,15 +130,15 @@ export type PartialRequest = Readonly<Partial<OrderRequest>>;
 
 const found = (value: unknown): string => {
   if (value === undefined) return 'nothing';
-  // A document or an e-mail in an error's text would reach logs and pages: only its form is told.
+  // Describe only the length: a CPF or e-mail address in an error message would end up in logs and pages.
   if (typeof value === 'string') return `a string of ${value.length} characters`;
   if (value === null || typeof value === 'number' || typeof value === 'boolean') return String(value);
   return Array.isArray(value) ? `a list of ${value.length}` : 'an object';
 };
 
 /**
- * Reads a body field by field, so that what is wrong with one field does not hide what is wrong with
- * another: the area's standards are then checked on the fields that are valid.
+ * Parses a body field by field, so that one invalid field does not hide errors in another. The area's
+ * standards can then be checked on the valid fields.
  */
 export const parseOrderRequest = (
   body: unknown,
@@ -163,13 +169,13 @@ export const parseOrderRequest = (
   return { request, violations };
 };
 
-/** Texts and names, however deep, that could be checked but not stored. */
+/** Recursively collects violations for strings and keys that the database cannot store. */
 const collectUnstorable = (value: unknown, path: PropertyKey[], violations: FieldViolation[]): void => {
   const add = (what: string): void => {
     const message = `expected ${what} without U+0000 or lone surrogates`;
     violations.push({ pointer: formatPointer(path), message });
   };
-  // Enough for the answer: a body can have a hundred thousand of them.
+  // Stop at the response's limit: a body can contain a hundred thousand violations.
   if (violations.length >= maxViolations) return;
   if (typeof value === 'string' && !isStorableText(value)) add('text');
   if (typeof value !== 'object' || value === null) return;

@@ -5,7 +5,7 @@ import type { PartialRequest, Party } from './request.ts';
 
 type Refuse = (pointer: string, message: string) => void;
 
-/** Every way in which the valid fields of a request break the area's standards and legal limits. */
+/** Returns all violations of the area's standards and legal limits by the valid fields of a request. */
 export const checkStandards = (
   request: PartialRequest,
   parameters: AreaParameters | null,
@@ -94,7 +94,10 @@ const checkParties = (
   });
 };
 
-/** Where an area does not consult powers for the act, the request declares who represents and who signs. */
+/**
+ * Checks that a request declares representatives and signing rules exactly when the area does not consult
+ * powers for the act.
+ */
 const checkDeclared = (request: PartialRequest, parameters: AreaParameters, refuse: Refuse): void => {
   const { power, requester, guarantors = [], representatives, signing } = request;
   const rule = parameters.powers.find((allowed) => allowed.power === power);
@@ -118,7 +121,10 @@ const checkDeclared = (request: PartialRequest, parameters: AreaParameters, refu
   checkCompanies(requester, companies, request, refuse);
 };
 
-/** What is declared must be about companies of the order, and of each once. */
+/**
+ * Checks that each declared representative and `signing` entry refers to a company of the order, without
+ * duplicates.
+ */
 const checkCompanies = (
   requester: Party,
   companies: readonly Party[],

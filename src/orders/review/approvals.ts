@@ -15,7 +15,8 @@ export const covers = (terms: ApprovalTerms, { request, at }: Order): boolean =>
     (from === null || Date.parse(from) <= at.getTime()) &&
     (to === null || at.getTime() < Date.parse(to)) &&
     (powers === null || powers.includes(request.power)) &&
-    // An order without an amount is not shown to be within a ceiling, except that of an answer about such an order.
+    // An order without an amount cannot be shown to be within a ceiling. The exception is a ceiling of 0,
+    // which comes from reviewing such an order.
     (maxCents === null || (amount === null ? maxCents === 0 : amount <= maxCents)) &&
     (contractId === null || contractId === request.contractId) &&
     (areaId === null || areaId === request.areaId)
@@ -26,7 +27,10 @@ type KeptAnswer = Extract<Approval, { settlement: unknown }>;
 
 const isKeptAnswer = (approval: Approval): approval is KeptAnswer => 'settlement' in approval;
 
-/** What a kept answer is about and what it says. A reservation's index may differ between orders. */
+/**
+ * Returns comparable keys for a stored answer's question and content. The reservation index is left out,
+ * because it may differ between orders.
+ */
 const contentOf = ({ settlement, areaId, powers }: KeptAnswer): { question: string; answer: string } => {
   const { about, person, group, outcome, alternatives, cpf } = settlement as Record<string, unknown>;
   return {
@@ -36,8 +40,9 @@ const contentOf = ({ settlement, areaId, powers }: KeptAnswer): { question: stri
 };
 
 /**
- * The stored approvals that an order may use, from all of a party's, newest first. A kept answer is dropped if a newer
- * one says otherwise, whatever their ceilings. Nobody's own order rests on their answer, or on a ceiling that they approved.
+ * Filters a party's stored approvals (newest first) to those that an order may use. A stored answer is
+ * dropped if a newer one contradicts it, regardless of ceilings. An order cannot rely on an answer that its
+ * creator gave, or on a ceiling that its creator approved.
  */
 export const approvalsFor = (
   { createdBy, request }: { createdBy: string; request: Pick<Act, 'contractId'> },
@@ -64,7 +69,10 @@ const recorded = (input: QuorumInput, approval: Approval): QuorumInput => ({
   context: { ...input.context, approvals: [...approvalsUsed(input), approval] },
 });
 
-/** Records that a kept answer was used. Its term becomes a date of the input, so `stableUntil` does not pass it. */
+/**
+ * Records that a stored answer was used. Its expiry is added to the input as a fact, so that `stableUntil`
+ * cannot exceed it.
+ */
 export const withApprovalUsed = (input: QuorumInput, approval: Approval): QuorumInput => {
   // The input is handed to third parties and must not name a relative.
   const shown =
@@ -109,7 +117,7 @@ export const storedAnswers = (
   order: Order,
 ): { approval: Approval; settlement: BoundResolution }[] =>
   approvals.flatMap((approval) =>
-    // Stored by `reviewOrder`, after it was checked and bound.
+    // The cast is safe: `reviewOrder` validated and bound the settlement before storing it.
     'settlement' in approval && covers(approval, order)
       ? [{ approval, settlement: approval.settlement as BoundResolution }]
       : [],

@@ -74,7 +74,10 @@ export const questionsSchema = z.object({
 type Question = z.output<typeof questionSchema>;
 type Party = OrderView['parties'][number];
 
-/** A question before its earlier answer is known. `about` identifies its subject, as `formerly` did in earlier releases. */
+/**
+ * A question without its earlier answer. `about` is the hash of its subject, and `formerly` lists hashes that
+ * earlier releases used.
+ */
 type Open = Question extends infer One
   ? One extends Question
     ? Omit<One, 'party' | 'earlier'> & { about: string; formerly?: string[] }
@@ -185,7 +188,7 @@ const questionsOf = ({ parties, signing }: OrderView, inputs: readonly QuorumInp
     return [...ofSignatures, ...(input ? openQuestions(party, input) : [])];
   });
 
-/** Changes when a question is added, removed or reworded. */
+/** Returns a digest of an order's review questions, which changes when one is added, removed or reworded. */
 export const questionsDigest = (order: OrderView, inputs: readonly QuorumInput[]): string =>
   hashOf(
     questionsOf(order, inputs).map((open) =>

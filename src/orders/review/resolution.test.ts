@@ -22,7 +22,7 @@ const inputWith = (text: string): QuorumInput => ({
 
 const seen = inputWith('depende do conselho');
 
-/** As much of an order as a review is held against. */
+/** The minimal order view that `checkResolutions` needs. */
 const order = {
   parties: [{ people: [{ id: 'p1', reasons: [{ code: 'other', reservation: 0 }] }] }],
 } as unknown as OrderView;

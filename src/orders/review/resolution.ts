@@ -109,18 +109,21 @@ const settledTerm = (
   return settled.outcome === 'renewed' ? { ...term, extension: { ...extension, status: 'in_force' } } : term;
 };
 
-/** It holds the person back, or does not exist for this act. */
+/**
+ * Replaces a free-text reservation according to its review: a suspension if it applies, and no restriction
+ * otherwise.
+ */
 const settledReservation = (
   { text: _, kind: __, ...scope }: Extract<Reservation, { kind: 'other' }>,
   outcome: 'applies' | 'does_not_apply',
 ): Reservation =>
-  // The index of later reservations must stay what the partner's answer says, so nothing is dropped: a
-  // reservation that does not apply becomes a limit that no act passes.
+  // Later reservations must keep their indexes from the partner's response, so one that does not apply is not
+  // removed. It becomes a limit that no act can exceed.
   outcome === 'applies'
     ? { ...scope, kind: 'suspended' }
     : { ...scope, kind: 'value_limit', maxCents: Number.MAX_SAFE_INTEGER };
 
-/** A rule that could not be read and that a reviewer read. */
+/** Applies a reviewer's resolution to a rule with unknown coverage. */
 const settledRule = (rule: Rule, settlements: readonly BoundResolution[]): Rule[] => {
   if (rule.coverage !== 'unknown') return [rule];
   const hashes = hashesOfRule(rule);
@@ -160,7 +163,7 @@ export const checkResolutions = (
   return { violations, bound };
 };
 
-/** The settlement bound to its doubt, or what is wrong with it. */
+/** Binds a resolution to the doubt that it answers, or returns a violation. */
 const subjectOf = (
   order: OrderView,
   inputs: readonly QuorumInput[],
@@ -302,7 +305,10 @@ const repeated = (settlements: readonly Resolution[]): FieldViolation[] => {
   });
 };
 
-/** What the engine's own reader finds wrong with the alternatives that a reviewer read. */
+/**
+ * Validates the alternatives that a reviewer transcribed with the engine's parser, and returns the
+ * violations.
+ */
 const unreadable = (
   input: QuorumInput,
   party: number,

@@ -17,7 +17,9 @@ import { questionsDigest } from './questions.ts';
 import { type BoundResolution, checkResolutions } from './resolution.ts';
 import type { Review } from './review.ts';
 
-/** An order that waits for a review. @throws Problem `not-found`; `conflict` where it waits for none */
+/**
+ * Loads an order that is waiting for a review. @throws Problem `not-found`; `conflict` if it is not waiting
+ */
 export const orderInDoubt = async (
   deps: Pick<OrdersDeps, 'db' | 'archivedOrder'>,
   reader: Reader,
@@ -78,9 +80,9 @@ const keptTerms = (
 };
 
 /**
- * A second person settles what the data leave open; the order is then decided again by its job.
- * @throws Problem `not-found`; `conflict` where the order waits for no review; `second-person-required` for
- * the one who created it; `validation-failed` where a settlement names nothing that is uncertain.
+ * Stores a second person's resolutions of an order's doubts, and queues a job to decide the order again.
+ * @throws Problem `not-found`; `conflict` if the order is not awaiting review; `second-person-required` if
+ * the reviewer created it; `validation-failed` if a resolution does not match an open doubt
  */
 export const reviewOrder = async (
   deps: OrdersDeps,

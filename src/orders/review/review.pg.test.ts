@@ -173,7 +173,8 @@ describe('a review is refused', () => {
            parceiro_esperado = NULL, decidido_em = now() WHERE envelope_id = $1`,
         [order.orderKey],
       );
-      // In an object: returned by itself, the transaction would wait for it, and it for the transaction.
+      // Wrap the promise in an object. Returning it directly would make the transaction and the request wait
+      // for each other.
       return { answer: asked };
     });
     expect(await answer).toMatchObject({ status: 409, body: { type: '/problems/conflict' } });

@@ -40,7 +40,7 @@ const questionsExample = {
   documents: [{ party: 0, document: documentExample }],
 };
 
-/** The questions and documents of a review. */
+/** HTTP routes for a review's questions, documents and ceilings. */
 export const reviewRoutes =
   (deps: DecidingDeps & { store: Store }): Routes =>
   (app) => {

@@ -15,7 +15,7 @@ export type WaitingReviews = z.output<typeof waitingReviewsSchema>;
 
 const most = 100;
 
-/** The orders that wait for a review, the one with the next time limit first, and how many there are. */
+/** Returns the orders that are waiting for a review, earliest deadline first, and their total count. */
 export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal): Promise<WaitingReviews> => {
   const { rows } = await db.query<
     SummaryRow & { duvidas: WaitingReviews['items'][number]['doubts']; total: number }
@@ -42,11 +42,15 @@ export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal)
   };
 };
 
-/** As long as any order waits: what was answered then is what the reviewer looks at. */
+/**
+ * An effectively unlimited evidence age, so that the preview uses the same partner responses that the
+ * reviewer sees.
+ */
 const anyAgeSeconds = 10 * 366 * 86_400;
 
 /**
- * What an order would be with the settlements of a review, from the answers that are on record; nothing is stored.
+ * Decides an order with a review's resolutions applied, using the recorded partner responses. Nothing is
+ * stored.
  * @throws Problem as `reviewOrder` does
  */
 export const previewReview = async (

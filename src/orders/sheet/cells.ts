@@ -4,7 +4,7 @@ import { type DocumentKind, plainDocument, readDocument } from '../../shared/wri
 import { type DecimalMark, isShortenedNumber, readCents, readNumber } from '../../shared/written/number.ts';
 import type { CellProblem, SheetRow } from './schema.ts';
 
-/** A cell as its field shows it, and what keeps it from being used. */
+/** A cell's text for a form field, and the problem that makes it unusable, if any. */
 export type ReadCell = { readonly text: string; readonly problem?: CellProblem };
 
 /** The cell's text, with a problem if the spreadsheet has already lost its value. */
@@ -14,7 +14,10 @@ export const plainCell = (cell: Cell | undefined): ReadCell => {
   return isShortenedNumber(text) ? { text, problem: 'shortened' } : { text };
 };
 
-/** `kind` is what the column's title says. Without it, the check digits decide, if they fit only one kind. */
+/**
+ * Reads a CPF or CNPJ cell. `kind` comes from the column title. Without it, the check digits decide, if they
+ * match only one kind.
+ */
 export const documentCell = (
   cell: Cell | undefined,
   kind: DocumentKind | undefined,
@@ -29,7 +32,10 @@ export const documentCell = (
   return { text: whole === plainDocument(text) ? text : whole, documentType, problem };
 };
 
-/** A comma, as in Brazil, unless the whole column or a comma-separated file says otherwise. */
+/**
+ * Detects a column's decimal mark. Defaults to a comma, as in Brazil, unless the column's values or a comma
+ * separator imply a dot.
+ */
 export const decimalMarkOf = (
   cells: readonly (Cell | undefined)[],
   separator: string | null,

@@ -62,7 +62,7 @@ export const findColumns = (titles: readonly string[]): { columns: SheetColumns;
   return { columns, undecided };
 };
 
-/** The columns of a sheet without titles. */
+/** Returns the default column mapping for a sheet without a header row. */
 export const columnsInOrder = (width: number): SheetColumns => {
   const at = (position: number): number | null => (position < width ? position : null);
   return { ...noColumns, document: at(0), amount: at(1), contractId: at(2), act: at(3) };

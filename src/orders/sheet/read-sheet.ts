@@ -32,7 +32,7 @@ const toSheetRow = (
     field === 'document' ? undefined : field,
   );
   const own = { line: row.line, document: document.text, documentType: document.documentType };
-  // Cells that may have shifted are not offered at all.
+  // The cells of a misaligned row may be in the wrong columns, so they are left empty.
   if (row.problem) return { ...own, amount: '', contractId: '', act: '', problems: { amount: 'misaligned' } };
   const amount = amountCell(cellAt(row, columns.amount), mark);
   const contract = plainCell(cellAt(row, columns.contractId));
@@ -70,7 +70,7 @@ const read = async ({
   for await (const batch of table.batches) {
     rows.push(...batch.slice(0, maxSheetRows - rows.length));
     total += batch.length;
-    // The file is in memory, so nothing else would let other requests in.
+    // Yield to the event loop: the file is in memory, so reading it would otherwise block other requests.
     await setImmediate();
   }
   const assumed = table.assumptions();

@@ -2,7 +2,7 @@ import { operationsOf } from '../../platform/http/operation.ts';
 import type { Routes } from '../../platform/http/server.ts';
 import { maxSheetBytes, orderSheetSchema, sheetRequestSchema } from './schema.ts';
 
-/** Reading an uploaded spreadsheet. It touches no data, so it needs no area. */
+/** HTTP route that parses an uploaded spreadsheet. It accesses no stored data, so it needs no area. */
 export const sheetRoutes: Routes = (app) => {
   app.post(
     '/v1/orders/batch/read',

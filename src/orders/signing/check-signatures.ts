@@ -33,7 +33,10 @@ const nameIn = ({ parties }: OrderFacts, document: string): string | null =>
     .flatMap(({ powers }) => (typeof powers === 'object' ? (powers?.representatives ?? []) : []))
     .find((one) => one.document === document)?.name ?? null;
 
-/** An order's signatures, oldest first. It asks the source, so it must not run in a transaction. */
+/**
+ * Loads an order's signatures, oldest first, with the facts at each signing time. It calls partners, so it
+ * must not run in a transaction.
+ */
 export const readSignatures = async (
   deps: HistoryDeps,
   history: SourceHistory,
@@ -57,7 +60,7 @@ export const readSignatures = async (
   return signatures;
 };
 
-/** What a check works on. */
+/** The input of a signature check. */
 export type Checked = {
   signing: SigningRow;
   loaded: LoadedOrder;
@@ -69,9 +72,9 @@ export type Checked = {
 
 export type SignatureCheck = {
   parties: PartySufficiency[];
-  /** By index of the signature; null if it counts. */
+  /** The rejection reason of each signature, by index, or null if it counts. */
   rejections: (RejectionReason | null)[];
-  /** When the last party was complete; null if one is not. */
+  /** When the last party's signatures became sufficient, or null if any party is incomplete. */
   completedAt: Date | null;
   questions: SignatureQuestion[];
   /** Each signature that counts, once for every party that it counts for. */
@@ -99,7 +102,7 @@ const pastReadings = (deps: CheckDeps, db: Db, decide: Decide, { signing, loaded
   const { order, settlements } = loaded;
   const last = new Map<OrderFacts, { key: string; readings: Reading[] }>();
   return async (facts: OrderFacts, at: Date): Promise<Reading[]> => {
-    // The use of a limit can change at any instant.
+    // Limit usage can change at any instant, so with period limits cache by instant instead of by day.
     const key = limitedCompanies(facts).length > 0 ? at.toISOString() : dayInBrazil(at);
     const known = last.get(facts);
     if (known?.key === key && known.readings.every((one) => isStableAt(one, at))) return known.readings;

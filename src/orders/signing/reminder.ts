@@ -15,7 +15,7 @@ const pauseMinutes = 10;
 
 /** The number of the next reminder. @throws Problem `conflict` if people were notified too recently */
 const nextRound = async (db: Db, orderKey: string, now: Date): Promise<number> => {
-  // A notice to the area does not count: the company has not heard of it.
+  // Ignore notices to the area, which the company never received.
   const { rows } = await db.query<{ round: number; last: Date | null }>(
     `SELECT count(*)::int + 1 AS round, greatest(max(data_evento),
        (SELECT max(enviada_em) FROM notificacoes WHERE envelope_id = $1 AND destinatario <> 'area')) AS last
@@ -31,7 +31,8 @@ const nextRound = async (db: Db, orderKey: string, now: Date): Promise<number> =
 };
 
 /**
- * Notifies the people of a decided order again, through the notification queue. An outdated or changed decision is made again first.
+ * Notifies the people of a decided order again, through the notification queue. An outdated or changed order
+ * is re-decided first.
  * @throws Problem `not-found`; `partner-unavailable`; `conflict`, whose `reason` says why nobody is notified
  */
 export const remind = async (deps: CertifyingDeps, reader: Reader, orderKey: string): Promise<OrderView> => {

@@ -35,11 +35,11 @@ type Gathered = {
   loaded: LoadedOrder;
   facts: OrderFacts;
   signatures: ReportedSignature[];
-  /** False if retention has removed the evidence, so that the past cannot be told. */
+  /** False if retention has removed the evidence, so that past facts cannot be reconstructed. */
   hasEvidence: boolean;
 };
 
-/** A check that lost to another one starts again. After this many, it is left to the worker. */
+/** Maximum attempts of a check that conflicts with a concurrent one. After that, the worker takes over. */
 const maxAttempts = 5;
 
 const isDue = (order: SigningRow, cause: Cause, now: Date): boolean => {
@@ -131,23 +131,25 @@ const commit = async (
   const settling = { signing: before, loaded, facts, signatures, decision, at, cause, keepsOpen, actor };
   if (before.state === 'signed') {
     const isDisputed = (hasEvidence || cause === 'signatures') && (await settleSigned(deps, tx, settling));
-    // The partner may later stop listing the signer, and then cannot repeat what set or lifted the flag.
+    // Keep these responses as evidence of why the dispute flag was set or cleared, since the partner may
+    // later stop listing the signer.
     const responses = facts.evidence.filter((item) => !isOnlyFromMandates(item));
     if (isDisputed && hasEvidence) await appendEvidence(tx, orderKey, responses);
     return 'done';
   }
   const isUsed = await settleOpen(deps, tx, settling);
-  // A partner's response also shows until when nothing had changed. Stored mandates keep their own history.
+  // Always store partner responses, which prove that nothing had changed up to this time. Stored mandates
+  // keep their own history.
   const items = facts.evidence.filter((item) => isUsed || !isOnlyFromMandates(item));
   await appendEvidence(tx, orderKey, items);
   return 'done';
 };
 
 /**
- * Checks a decided order against the current data of its source, and stores what follows: signatures that count, a new
- * decision, a hold or its end, or the flag of a signed order. Past its deadline an order expires instead. It is safe to
- * interrupt, repeat and run concurrently.
- * @throws Problem `partner-unavailable`, except for a change or signatures, which are retried
+ * Checks a decided order against its source's current data, and stores the result: which signatures count, a
+ * new decision, the start or end of a hold, or the dispute flag of a signed order. An order past its deadline
+ * expires instead. Safe to interrupt, retry and run concurrently.
+ * @throws Problem `partner-unavailable`, unless the cause is a change or signatures, which are retried later
  */
 export const revalidate = async (
   deps: RevalidationDeps,

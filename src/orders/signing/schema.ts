@@ -91,7 +91,7 @@ export const signingSchema = z
 
 export type Signing = z.output<typeof signingSchema>;
 
-/** What every message about an order has. */
+/** Fields common to every message about an order. */
 export const messageHead = {
   id: z.string(),
   orderKey: z.string(),
@@ -108,7 +108,7 @@ export const messageHead = {
 };
 const head = { ...messageHead, endedAt: instant };
 
-/** The messages about an order after its decision. */
+/** Schemas of the messages sent about an order after its decision. */
 export const signingMessages = [
   z
     .object({

@@ -4,7 +4,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { conflict } from '../conflicts.ts';
 import type { FailureReason } from '../model.ts';
 
-/** What became of an order with a quorum. Every state but the first is final. */
+/** The signing states of an order with a quorum. All but the first are final. */
 export const signingStates = ['awaiting_signatures', 'signed', 'withdrawn', 'expired'] as const;
 export type SigningState = (typeof signingStates)[number];
 export type FinalState = Exclude<SigningState, 'awaiting_signatures'>;
@@ -16,7 +16,7 @@ export type WithdrawalCause = (typeof withdrawalCauses)[number];
 /** The values of `envelopes.desfecho_assinatura`. */
 export const outcomeInTable = { signed: 'assinada', withdrawn: 'retirada', expired: 'expirada' } as const;
 
-/** The condition on a row of `envelopes` for a signing state. */
+/** Returns the SQL condition that matches `envelopes` rows in a signing state. */
 export const isInStateSql = (state: SigningState): string =>
   state === 'awaiting_signatures'
     ? `status_envelope = 'concluido' AND desfecho_assinatura IS NULL`
@@ -43,12 +43,12 @@ export type StoredHold = {
   overLimit?: readonly string[];
 };
 
-/** The hold of the order `e` as readers see it. A change that was not looked at yet comes first. */
+/** SQL for the effective hold of order `e`. An unprocessed change takes precedence over the stored hold. */
 export const holdSql = `CASE WHEN e.${isInStateSql('awaiting_signatures')} THEN coalesce(
   (SELECT coalesce(e.suspensao, jsonb_build_object('since', r.marcada_em, 'verdict', 'quorum', 'failureReason', NULL, 'questions', '[]'::jsonb))
      || '{"reason": "changed"}' FROM reconferencias r WHERE r.envelope_id = e.envelope_id AND r.mudou), e.suspensao) END`;
 
-/** The order `e` has a signature that may yet complete it, so it must not expire. */
+/** SQL condition: order `e` has a signature that may still complete it, so it must not expire. */
 export const hasPendingSignatureSql = `EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id
   AND (a.motivo_recusa = 'unconfirmed' OR (a.motivo_recusa IS NULL AND e.suspensao->>'reason' <> 'no_quorum')
     OR EXISTS (SELECT FROM reconferencias r WHERE r.envelope_id = a.envelope_id AND r.mudou)) OFFSET 0)`;
@@ -70,21 +70,21 @@ export type SigningRow = {
   hold: StoredHold | null;
   contradictedAt: Date | null;
   hasSignatures: boolean;
-  /** How many checks, reports and reviews it has had. */
+  /** Number of checks, signature reports and reviews so far. Used as a version for optimistic locking. */
   checks: number;
-  /** Identifies its mark in `reconferencias`; null if it has none. */
+  /** Timestamp of the order's pending recheck in `reconferencias`, or null if there is none. */
   markedAt: string | null;
-  /** A change has reached it and was not looked at yet. */
+  /** True if a change affects the order and has not been processed yet. */
   isChanged: boolean;
 };
 
-/** Reads an order's signing state. With `lock`, holds the order until the transaction ends. */
+/** Reads an order's signing state. With `lock`, locks the order's row until the transaction ends. */
 export const readSigning = async (
   db: Db,
   orderKey: string,
   { lock = false } = {},
 ): Promise<SigningRow | undefined> => {
-  // A separate statement: the next one then sees what the previous holder of the lock committed.
+  // Lock in a separate statement, so that the next one sees what the previous lock holder committed.
   if (lock) await db.query('SELECT FROM envelopes WHERE envelope_id = $1 FOR NO KEY UPDATE', [orderKey]);
   const { rows } = await db.query<SigningRow>(
     `SELECT envelope_id AS "orderKey", area_id AS "areaId", decidido_em IS NOT NULL AS "isDecided",

@@ -20,8 +20,9 @@ export const rejectionReasons = [
 export type RejectionReason = (typeof rejectionReasons)[number];
 
 /**
- * What the responses of the source say about one instant. They are one object if the source can describe it. `listed` is
- * the latest one since then that still has the signer, or else the current one.
+ * Source data for one instant: the responses before (`earlier`) and after it (`later`), and the `current`
+ * one. They are the same object if the source keeps history. `listed` is the latest response since then that
+ * still lists the signer, or else the current one.
  */
 export type Sources<T> = { earlier: T; later: T; current: T; listed: T };
 
@@ -29,17 +30,20 @@ export type Signature = {
   person: string;
   signedAt: Date;
   readings: Sources<Reading>;
-  /** Whether the signer had the power, if the readings disagree; undefined: nobody has said. */
+  /**
+   * The reviewer's answer to whether the signer had the power, used if the readings disagree. Undefined if
+   * unanswered.
+   */
   answer: boolean | undefined;
 };
 
-/** A party as it is now. */
+/** The current state of a party. */
 export type PartyNow = {
   at: Date;
   reading: Reading;
-  /** Whom the latest decision asks. */
+  /** The people whom the latest decision asks to sign. */
   signers: ReadonlySet<string>;
-  /** Whom any decision with a quorum asked. Limits were reserved only for them. */
+  /** The people whom any decision with a quorum asked to sign. Limits were reserved only for them. */
   asked: ReadonlySet<string>;
   /** Whether any decision had the person as a representative. */
   isKnown: (person: string) => boolean;
@@ -51,9 +55,9 @@ export type PartySufficiency = {
   completedAt: Date | null;
   /** Sets of people, any one of which would complete the signatures now. At most five. */
   completions: string[][];
-  /** By index of the signature; null if it counts. */
+  /** The rejection reason of each signature, by index, or null if it counts. */
   rejections: (RejectionReason | null)[];
-  /** The indexes of the signatures that a reviewer must answer for. */
+  /** The indexes of the signatures that need a reviewer's answer. */
   doubts: number[];
   /** The signatures whose signers had the power, with the reading that says so. */
   accepted: readonly Accepted[];
@@ -73,7 +77,8 @@ const rejectionOf = (reading: Reading, person: string, now: PartyNow): Rejection
   const groups = powersOf(reading, person);
   if (groups === null) return 'no_power';
   if (restsOnUnreadClause(reading, person)) {
-    // A clause cannot name somebody who is out of office, and is not read where the other rules give a quorum.
+    // A free-text clause cannot empower someone who is out of office, and is not reviewed if the other rules
+    // give a quorum.
     if (groups.length === 0 || reading.output.verdict === 'quorum') return 'no_power';
     if (now.reading.output.verdict === 'undetermined') return 'unconfirmed';
   }
@@ -111,7 +116,8 @@ const judgeSignature = async (
   { person, readings, answer }: Signature,
 ): Promise<Judged | null> => {
   const { earlier, later, current, listed } = readings;
-  // A partner that stops listing a former representative does not take back the last day that it gave.
+  // An end date that the partner once reported still applies after it stops listing the former
+  // representative.
   const dated = [current, listed].find((reading) => isExcludedByDate(reading, person));
   if (dated) return judge(judging, dated, person);
   const before = await judge(judging, earlier, person);
@@ -122,7 +128,7 @@ const judgeSignature = async (
   return rank(before) > rank(after) === answer ? before : after;
 };
 
-/** Who would complete the signatures, among the people whom the latest decision asks. */
+/** Returns the sets of people who would complete the signatures, among the latest decision's signers. */
 const completionsOf = async (
   decide: Decide,
   { reading, signers }: PartyNow,

@@ -9,15 +9,18 @@ export type AuditSearch = {
   areas: readonly string[] | null;
   from: Date;
   to: Date;
-  /** A person by name or subject, an action by its beginning, an order, its contract, or another resource. */
+  /**
+   * Search text: a person's name or subject, an action prefix, an order key, a contract id, or another
+   * resource.
+   */
   text?: string | undefined;
   after?: string | undefined;
   limit: number;
 };
 
 /**
- * What was done, newest first. The trail has no index but its own order and one of days, so as to cost the acts that it
- * records nothing: a search reads the days that it is about.
+ * Searches the audit trail, newest first. To keep writes cheap, the trail is indexed only by sequence and by
+ * day, so a search scans the days in its range.
  */
 export const searchAudit = async (
   db: Db,

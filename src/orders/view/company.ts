@@ -18,8 +18,8 @@ const ordersOf = `(SELECT count(*)::int FROM (SELECT FROM envelopes e WHERE e.re
     AND ($2::text[] IS NULL OR e.area_id = ANY ($2)) LIMIT ${mostCounted}) o)`;
 
 /**
- * What a company is called, and its newest order: for a form whose CNPJ is complete. The partner is asked; while it is
- * away, what it said last holds.
+ * Returns a company's name and latest order, for a form in which a full CNPJ was entered. The name comes from
+ * the registry, or from the stored copy while the registry is unavailable.
  */
 export const readCompany = async (
   { db, partners }: Pick<OrdersDeps, 'db' | 'partners'>,
@@ -43,8 +43,8 @@ export const readCompany = async (
 const most = 5;
 
 /**
- * What a person means by a few letters: companies, those with the newest orders first, and orders. Only companies with an
- * order that the caller may see: whose clients others are is their business.
+ * Type-ahead search for companies (most recent order first) and orders. Returns only companies that have an
+ * order visible to the caller, so that other areas' clients are not disclosed.
  */
 export const search = async (
   { db }: Pick<OrdersDeps, 'db'>,

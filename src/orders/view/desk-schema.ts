@@ -3,7 +3,7 @@ import { inputExample, quorumInputSchema } from '../../quorum/quorum.ts';
 import { summaryExample } from './examples.ts';
 import { orderSummarySchema, simulationSchema } from './schema.ts';
 
-/** What the routes for people answer, as the OpenAPI document shows it. */
+/** Response schemas of the portal's routes, as published in the OpenAPI document. */
 
 export const countsSchema = z
   .object({

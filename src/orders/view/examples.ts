@@ -1,8 +1,8 @@
 import { decisionExample, inputExample } from '../../quorum/quorum.ts';
 
 /**
- * What the OpenAPI document shows for orders: the README's order, of a company of the sandbox. A test holds each example
- * to the schema that it stands beside.
+ * OpenAPI examples for orders, based on the README's order for a sandbox company. A test validates each
+ * example against its schema.
  */
 const orderKey = 'ord_01M81PDKKEBBWBKYMFH9KZJZRH';
 const requester = { type: 'company' as const, document: '12ABC34501DE35' };

@@ -10,10 +10,13 @@ import { type OrderView, readOrder } from './view.ts';
 
 const notFound = (orderKey: string): Problem => new Problem('not-found', `No such order: ${orderKey}.`);
 
-/** The form of an order's key: what has another is not looked for. */
+/** Whether a text has the format of an order key. Other texts are not looked up. */
 export const isOrderKey = (text: string): boolean => /^ord_[0-9A-Z]{26}$/.test(text);
 
-/** @throws Problem `not-found`, also for an order of another area: its existence is no one else's business. */
+/**
+ * Loads an order for a reader. @throws Problem `not-found`, also for another area's order, so that its
+ * existence is not disclosed
+ */
 export const getOrder = async (
   { db, archivedOrder }: Pick<OrdersDeps, 'db' | 'archivedOrder'>,
   { principal, ...voice }: Pick<Reader, 'principal' | 'explain' | 'language'>,
@@ -22,7 +25,7 @@ export const getOrder = async (
   const order = isOrderKey(orderKey) ? await readOrder(db, orderKey, visibleAreas(principal), voice) : null;
   if (order) return order;
   const archived = isStorableText(orderKey) ? await archivedOrder?.(orderKey) : undefined;
-  // Whose area it is not learns nothing, here as elsewhere.
+  // Do not disclose an archived order to other areas either.
   if (!archived || !mayUseArea(principal, archived.areaId)) throw notFound(orderKey);
   const since = archived.archivedAt.toISOString().slice(0, 10);
   throw new Problem(
@@ -32,14 +35,20 @@ export const getOrder = async (
   );
 };
 
-/** @throws Problem `forbidden` where an area is named that the token does not have. */
+/**
+ * Lists the orders that the caller may see. @throws Problem `forbidden` if `areaId` is not one of the token's
+ * areas
+ */
 export const findOrders = async (
   { db }: Pick<OrdersDeps, 'db'>,
   { principal }: Pick<Caller, 'principal'>,
   { areaId, ...filter }: Omit<OrderFilter, 'areas'> & { areaId?: string | undefined },
 ) => listOrders(db, { ...filter, areas: requestedAreas(principal, areaId, 'orders') });
 
-/** How many orders wait, and what came today, in São Paulo. @throws Problem `forbidden` as `findOrders` */
+/**
+ * Counts waiting orders and those created today in São Paulo. @throws Problem `forbidden` as `findOrders`
+ * does
+ */
 export const countViews = async (
   { db, clock }: Pick<OrdersDeps, 'db' | 'clock'>,
   { principal }: Pick<Caller, 'principal'>,

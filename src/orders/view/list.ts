@@ -8,7 +8,7 @@ import { areContractsMany, findCompanies, matchingOrdersSql, readSearchTerms } f
 import { type OrderSummary, type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
 
 export type OrderFilter = {
-  /** null: every area. */
+  /** The areas to include, or null for all. */
   areas: readonly string[] | null;
   status?: OrderStatus | undefined;
   signingState?: SigningState | undefined;
@@ -24,16 +24,16 @@ export type OrderFilter = {
   createdBy?: string | undefined;
   /** CNPJ or CPF of the requester. */
   requester?: string | undefined;
-  /** Company, CNPJ, contract or number, as somebody typed it. */
+  /** Free search text: a company name, CNPJ, contract id or order key. */
   text?: string | undefined;
   from?: Date | undefined;
   to?: Date | undefined;
-  /** The last key of the page before. */
+  /** Pagination cursor: the last order key of the previous page. */
   after?: string | undefined;
   limit: number;
 };
 
-/** A statement's parameters, each named by its place. */
+/** Collects a statement's parameters. `add` returns the positional placeholder of the value. */
 type Values = { readonly all: unknown[]; readonly add: (value: unknown) => string };
 
 const newValues = (first: readonly unknown[]): Values => {
@@ -42,8 +42,8 @@ const newValues = (first: readonly unknown[]): Values => {
 };
 
 /**
- * What an order must be, as far as it is asked for. Only that is in the statement: PostgreSQL plans it by what it says,
- * and a partial index (few orders wait at any time) is used where its condition stands there.
+ * Builds the WHERE conditions for the filters that are set. Unset filters are left out, because PostgreSQL
+ * uses a partial index (such as the one for waiting orders) only if its condition appears in the statement.
  */
 const conditionsOf = (filter: OrderFilter, { add }: Values): string => {
   const equal = {
@@ -73,20 +73,21 @@ const conditionsOf = (filter: OrderFilter, { add }: Values): string => {
 
 const earliest = (one: string | undefined, other: string | undefined): string => {
   const keys = [one, other].filter((key) => key !== undefined).sort();
-  // Above every key: the prefix, then a character after all digits and letters.
+  // An upper bound for all keys: `~` sorts after every digit and letter.
   return keys[0] ?? 'ord_~';
 };
 
 /**
- * A page of orders, newest first. Keys sort by creation, so the order is total and stable: what is created
- * while a client pages comes before its first page and moves nothing.
+ * Returns a page of orders, newest first. Keys sort by creation time, so pagination is stable: orders created
+ * meanwhile sort before the first page and shift nothing.
  */
 export const listOrders = async (
   db: Db,
   filter: OrderFilter,
 ): Promise<{ orders: OrderSummary[]; next: string | null }> => {
   const { areas, limit, text } = filter;
-  // `byArea` names each area by its place, from the first on; a search takes them as one list.
+  // `byArea` expects one parameter per area, starting at $1. A text search passes the areas as one array
+  // instead.
   const values = newValues(text === undefined ? (areas ?? []) : []);
   const conditions = conditionsOf(filter, values);
   const most = values.add(limit + 1);
@@ -100,7 +101,7 @@ export const listOrders = async (
         )
       : await searchIn(db, text, { areas, conditions, most, add: values.add });
   const { rows } = await db.query<SummaryRow>(
-    // Two hundred requests whole can be 25 MiB, and no summary needs what is large in them.
+    // Strip the large request fields that summaries do not need: 200 full requests can reach 25 MiB.
     `SELECT ${summaryColumns}, e.pedido - '{metadata,representatives,signing}'::text[] AS pedido
      FROM (${found}) e ORDER BY e.envelope_id DESC LIMIT ${most}`,
     values.all,
@@ -135,7 +136,9 @@ export const maxCount = 10_000;
 
 export type OrderCounts = z.output<typeof countsSchema>;
 
-/** How many orders each usual view has. `today`: created since its first instant. */
+/**
+ * Counts the orders in each of the portal's standard views. `today` counts those created since `todaySince`.
+ */
 export const countOrders = async (
   db: Db,
   { areas, todaySince }: { areas: readonly string[] | null; todaySince: Date },

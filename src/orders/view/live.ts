@@ -2,7 +2,7 @@ import { visibleAreas } from '../../platform/http/auth.ts';
 import { type LiveTopic, writtenSinceSql } from '../../platform/http/live.ts';
 import { type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
 
-/** Acts of the audit trail after which an order is not as it was. */
+/** Audit actions that change an order. */
 const changing = [
   'order.create',
   'order.wait',
@@ -21,10 +21,13 @@ const changing = [
   'order.expire',
 ];
 
-/** More changes in a second than anybody can follow in their rows. */
+/** Maximum changes sent individually in one poll. Beyond this, clients are only told that there are many. */
 const most = 100;
 
-/** Orders, each as a list shows it. They are found by the audit trail, which has them in order and with their areas. */
+/**
+ * Live topic that emits the summaries of changed orders. Changes are read from the audit trail, which records
+ * them in order and with their areas.
+ */
 export const liveOrders: LiveTopic = {
   scope: 'orders:read',
   changes: async (db, principal, { epoch, snapshot }) => {

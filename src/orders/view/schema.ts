@@ -12,7 +12,10 @@ import {
 } from '../signing/schema.ts';
 import { draftExample, messagesExample, orderExample, summaryExample } from './examples.ts';
 
-/** What the routes of orders answer, as the OpenAPI document shows it. The types of views are taken from it. */
+/**
+ * Response schemas of the order routes, as published in the OpenAPI document. The view types are inferred
+ * from them.
+ */
 const instant = z.string().describe('RFC 3339, UTC.');
 const verdict = z.enum(['quorum', 'no_quorum', 'undetermined']);
 const party = z.discriminatedUnion('type', [
@@ -35,7 +38,7 @@ const namedParty = z.discriminatedUnion('type', [
   party.options[1].extend({ name }),
 ]);
 
-/** Who did something: the subject of their token, and their name where they signed in at the portal. */
+/** The author of an action: their token's subject, and their name if they have signed in to the portal. */
 const author = z.object({ id: z.string(), name: z.string().nullable() });
 
 const createdOrder = z.object({
@@ -235,7 +238,7 @@ const decidedMessage = z.object({
   decidedAt: instant,
 });
 
-/** As `assembly/messages.ts` writes them, and others that tell areas something. */
+/** All message types delivered to areas: those of `assembly/messages.ts`, and those of other modules. */
 const message = z
   .discriminatedUnion('type', [
     decidedMessage.meta({ title: 'QuorumDecided' }),
@@ -298,7 +301,7 @@ export const simulationSchema = order
 
 const named = z.object({ key: z.string(), name: z.string() });
 
-/** What an area may ask for: its standards and legal limits, with the names of the domains' keys. */
+/** An area's standards and legal limits, with the display names of the keys that it allows. */
 export const standardsSchema = z
   .object({
     areaId: z.string(),

@@ -1,19 +1,19 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { searchWords } from '../../shared/search-words.ts';
 
-/** What a person typed, as far as it can name an order. */
+/** The possible interpretations of a search text. */
 export type SearchTerms = {
-  /** The number of an order. */
+  /** The text as an order key, if it is one. */
   key: string | null;
-  /** A CNPJ without its punctuation, or its beginning. */
+  /** A CNPJ or CNPJ prefix, without punctuation. */
   cnpj: string | null;
-  /** How a contract may begin: as typed, and in upper case. */
+  /** LIKE patterns for a contract id prefix: as typed, and in upper case. */
   contracts: string[];
-  /** Search expression for the names of companies. */
+  /** A tsquery expression for company names. */
   words: string | null;
 };
 
-/** Shorter ones begin the contracts of half the bank. */
+/** Minimum length of a contract id prefix. Shorter ones match too many contracts. */
 const shortestContract = 3;
 
 export const readSearchTerms = (typed: string): SearchTerms => {
@@ -23,10 +23,10 @@ export const readSearchTerms = (typed: string): SearchTerms => {
   const pattern = (start: string): string => `${start.replace(/[\\%_]/g, '\\$&')}%`;
   return {
     key: /^ord_[0-9A-Z]{26}$/.test(text) ? text : null,
-    // From the eight characters on that the branches of a company have in common.
+    // At least eight characters: the root that all branches of a company share.
     cnpj: /^(?=.*\d)[0-9A-Z]{8,14}$/.test(bare) ? bare : null,
     contracts: text.length < shortestContract ? [] : [...new Set([text, text.toUpperCase()])].map(pattern),
-    // Letters and digits alone, so nothing of it can be an operator.
+    // The words contain only letters and digits, so they cannot inject tsquery operators.
     words: words.length === 0 ? null : words.map((word) => `'${word}':*`).join(' & '),
   };
 };
@@ -34,7 +34,7 @@ export const readSearchTerms = (typed: string): SearchTerms => {
 const maxCompanies = 500;
 const newestOrders = 20_000;
 
-/** Companies by name or CNPJ. `all` false: there are more, so many that their orders are everywhere. */
+/** Finds companies by name or CNPJ. `all` is false if the result was truncated at `maxCompanies`. */
 export const findCompanies = async (
   db: Db,
   { words, cnpj }: SearchTerms,
@@ -51,12 +51,12 @@ export const findCompanies = async (
 };
 
 /**
- * Whether contracts that begin so are everywhere. PostgreSQL does not know that contracts of a time begin alike: looking for
- * a few of them from the newest order on, it may pass all others.
+ * Whether the contract prefix matches very many orders, which determines the query plan. PostgreSQL does not
+ * know that contract ids correlate with time, so for a rare prefix it might scan all orders from the newest.
  */
 export const areContractsMany = async (db: Db, { contracts }: SearchTerms): Promise<boolean> => {
   if (contracts.length === 0) return false;
-  // One by one: an index answers LIKE, and not LIKE ANY.
+  // One subquery per pattern, because an index supports LIKE but not LIKE ANY.
   const counts = contracts.map(
     (_, index) =>
       `(SELECT count(*) FROM (SELECT FROM envelopes WHERE contrato_id LIKE $${index + 1} LIMIT ${newestOrders}) c)`,
@@ -68,12 +68,14 @@ export const areContractsMany = async (db: Db, { contracts }: SearchTerms): Prom
   return rows[0]?.many === true;
 };
 
-/** How orders are narrowed down, over `envelopes`, and to which areas: the place of the list of them; null: all. */
+/**
+ * Filters on `envelopes`: SQL `conditions`, and the placeholder of the array of areas (null for all areas).
+ */
 export type Narrowed = { readonly conditions: string; readonly areas: string | null };
 
 /**
- * SQL for the newest orders of the company `c.cnpj`. Each area is asked for its own: the index has the orders of a company
- * by area, and one with very many in others' areas costs nothing.
+ * Returns SQL for the newest orders of company `c.cnpj`. It queries each area separately, because the index
+ * is by company and area, so a company's many orders in other areas cost nothing.
  */
 export const newestOfCompanySql = ({ conditions, areas }: Narrowed, limit: string): string => {
   const newest = (inArea: string): string =>
@@ -85,10 +87,11 @@ export const newestOfCompanySql = ({ conditions, areas }: Narrowed, limit: strin
 };
 
 /**
- * SQL for the newest orders that match the terms, `most` of them. Each way to find them gives as many, in order, with an index
- * of its own. Hundreds of companies may have a million orders: first the newest one of each is looked up, and only the
- * companies that are then in front can have a place on the page. Where a name is everywhere, the newest orders of all are
- * looked at as well, and no more of them: what is rare among those asks for another letter.
+ * Returns SQL for the keys of the newest orders that match the terms. It is a union of one indexed, limited
+ * query per kind of match. Hundreds of matching companies may have a million orders, so it first finds each
+ * company's newest order, and reads only the companies that rank high enough to appear on the page. If a name
+ * matches too many companies, it also scans a fixed number of the newest orders; finding older matches
+ * requires a longer search text.
  */
 export const matchingOrdersSql = (
   { key, contracts, words }: SearchTerms,
@@ -109,7 +112,7 @@ export const matchingOrdersSql = (
     ...contracts.map((pattern) => {
       const alike = `contrato_id LIKE ${add(pattern)}`;
       if (manyContracts) return newest(alike);
-      // OFFSET 0 has them found by their index, and sorted then.
+      // OFFSET 0 makes the planner use the contract index first and sort afterwards.
       return `SELECT envelope_id FROM (SELECT envelope_id FROM envelopes WHERE ${alike}${inAreas} AND ${narrowed.conditions} OFFSET 0) k
         ORDER BY envelope_id DESC LIMIT ${most}`;
     }),

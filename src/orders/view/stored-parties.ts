@@ -25,7 +25,7 @@ export const storedPartiesSql = `to_json(ARRAY(SELECT json_build_object(
       FROM participantes q WHERE q.envelope_id = p.envelope_id AND q.parte = p.parte ORDER BY q.pessoa_id))
   FROM partes p WHERE p.envelope_id = e.envelope_id ORDER BY p.parte))`;
 
-/** A fresh decision in the same form. */
+/** Converts a fresh decision to `StoredParty` form. */
 export const partiesAsStored = ({ parties }: OrderDecision): StoredParty[] =>
   parties.map(
     ({ party: { index: _, ...party }, participants, name, verdict, failureReason, input, output }) => ({
@@ -47,7 +47,7 @@ const personState = ({ type, failureReason }: StoredParty): 'known' | 'unknown' 
   return failureReason === 'person_deceased' ? 'deceased' : 'known';
 };
 
-/** What the presentation of a party is derived from. Every renderer starts here. */
+/** Builds the input for presenting a party's decision. All renderers use it. */
 export const toPresent = (
   party: StoredParty,
   { signers }: Pick<OrderRequest, 'signers'>,

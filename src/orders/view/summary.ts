@@ -13,7 +13,7 @@ import type { orderSummarySchema } from './schema.ts';
 /** An order in a list. */
 export type OrderSummary = z.output<typeof orderSummarySchema>;
 
-/** A party with what it is called; null: nobody said yet. */
+/** A party with its name, which is null if not known yet. */
 export type NamedParty = OrderSummary['requester'];
 
 export type SummaryRow = {
@@ -39,9 +39,10 @@ export type SummaryRow = {
 };
 
 /**
- * The columns of a summary, of the order `e`. A party is called what it was called when the order was decided; before
- * that, what the partners last said. Looked up one by one: joined, PostgreSQL reads all companies for each order.
- * Likewise, `decisao_vencida` is an aggregate because an EXISTS is planned as a scan of all parties.
+ * SQL select list for the summary of order `e`. A party's name is the one stored with the decision, or else
+ * the latest from the partners. Names use subqueries, because with a join PostgreSQL reads all companies for
+ * each order. Likewise, `decisao_vencida` is an aggregate, because an EXISTS is planned as a scan of all
+ * parties.
  */
 export const summaryColumns = `e.envelope_id, e.area_id, e.status_envelope, e.coro_completo, e.motivo_falha,
   e.motivo_espera, e.parceiro_esperado, e.criado_por, e.data_criacao, e.prazo_decisao, e.decidido_em,
@@ -57,7 +58,7 @@ export const summaryColumns = `e.envelope_id, e.area_id, e.status_envelope, e.co
   (SELECT nome FROM usuarios_portal u WHERE u.usuario_id = e.criado_por) AS autor,
   (SELECT to_json(combinacoes) FROM partes p WHERE p.envelope_id = e.envelope_id AND p.parte = 0) AS combinacoes`;
 
-/** null: nobody decided, or not yet. */
+/** Returns the order's verdict, or null if it has not been decided or ended without a decision. */
 const verdictOf = ({ coro_completo, motivo_falha, motivo_espera }: SummaryRow): OrderSummary['verdict'] => {
   if (coro_completo !== null) return coro_completo ? 'quorum' : 'no_quorum';
   return motivo_espera !== null || motivo_falha === 'undetermined' ? 'undetermined' : null;

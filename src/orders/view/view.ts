@@ -19,18 +19,18 @@ import type { orderSchema } from './schema.ts';
 import { partiesAsStored, type StoredParty, storedPartiesSql, toPresent } from './stored-parties.ts';
 import { type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
 
-/** Puts a party's decision into words, in the language of whoever reads. */
+/** Explains a party's decision in the reader's language. */
 export type Explain = (decision: Omit<DecisionToExplain, 'language'>) => Promise<Explained>;
 
-/** An order whole: representatives are named by CPF to those who may read it, their contacts are masked. */
+/** The full view of an order. It includes representatives' CPFs, but masks their contact details. */
 export type OrderView = z.output<typeof orderSchema>;
 export type PartyView = OrderView['parties'][number];
 type Doubt = PartyView['doubts'][number];
 
-/** How decisions are put into words for a reader. */
+/** The explainer and language used for a reader. */
 type Voice = { explain: Explain; language: Language };
 
-/** Instants are in the form of PostgreSQL. */
+/** The row of a full order. Timestamps inside its JSON columns are in PostgreSQL's format. */
 type WholeRow = SummaryRow &
   SigningColumns & {
     parametros: OrderTerms;
@@ -44,7 +44,10 @@ type WholeRow = SummaryRow &
     notificacoes: OrderView['notifications'];
   };
 
-/** One order, only where it is of one of the areas (null: any). Otherwise null, as if it did not exist. */
+/**
+ * Reads an order if it belongs to one of `areas` (null means any). Otherwise returns null, as if it did not
+ * exist.
+ */
 export const readOrder = async (
   db: Db,
   orderKey: string,
@@ -106,7 +109,10 @@ const orderOf = async (row: WholeRow, voice: Voice): Promise<OrderView> => {
   };
 };
 
-/** Whom a reminder is for: the signers who have yet to sign or, without a quorum, the people whose impediment can be fixed. */
+/**
+ * Returns the recipients of a reminder: signers who have not signed yet or, without a quorum, people whose
+ * impediment can be fixed.
+ */
 export const remindedPeople = ({
   verdict,
   parties,
@@ -135,7 +141,7 @@ export const remindedPeople = ({
 
 const inUtc = (instant: string): string => new Date(instant).toISOString();
 
-/** Beyond this it is the same to whoever waits. */
+/** Cap on the count of other waiting orders. An exact larger number would not help the reader. */
 const maxOthers = 1_000;
 
 const waitingOf = (row: WholeRow): OrderView['waiting'] => {
@@ -194,7 +200,10 @@ const partyView = async (stored: StoredParty, index: number, context: PartyConte
   };
 };
 
-/** As `checkResolutions` takes them: reservations that leave their person uncertain, and rules that nobody could read. */
+/**
+ * Lists the doubts in the form that `checkResolutions` accepts: free-text reservations and rules with unknown
+ * coverage.
+ */
 const doubtsOf = (input: string, output: QuorumOutput): Doubt[] => {
   if (output.verdict !== 'undetermined') return [];
   const { people, rules, groups, act } = JSON.parse(input) as QuorumInput;

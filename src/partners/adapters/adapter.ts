@@ -18,7 +18,10 @@ export type AdapterPowers = Pick<CompanyPowers, 'groups' | 'rules'> &
     representatives: (Omit<Representative, 'reservations'> & Partial<Pick<Representative, 'reservations'>>)[];
   };
 
-/** What each operation is asked and returns. `null`, or an absent list entry, means that the partner has no such record. */
+/**
+ * The input and output of each operation. `null`, or an absent list entry, means that the partner has no such
+ * record.
+ */
 export type Operations = {
   parameters: { input: { areaId: string }; output: AreaParameters | null };
   domains: { input: Record<string, never>; output: ReferenceData };
@@ -54,13 +57,13 @@ export type PartnerRequestOptions = {
   readonly headers?: Readonly<Record<string, string>>;
   /** 4xx statuses that are returned instead of thrown, such as the 404 of "no such company". Never 401, 408 or 429. */
   readonly allow?: readonly number[];
-  /** The response is not JSON: read `text`. */
+  /** Set if the response is not JSON. Read its `text` instead. */
   readonly text?: boolean;
 };
 
 export type PartnerResponse = {
   readonly status: number;
-  /** Names are in lower case. */
+  /** Response headers, with lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
   /** The parsed body; undefined if it is empty or the request had `text`. */
   readonly json: unknown;
@@ -78,7 +81,7 @@ export type PartnerHttp = {
   readonly post: (path: string, body: unknown, options?: PartnerRequestOptions) => Promise<PartnerResponse>;
 };
 
-/** A question for `lastro partner check`, and whether the partner's test system has a record for it. */
+/** A sample input for `lastro partner check`, and whether the partner's test system has a record for it. */
 export type AdapterExample<Name extends Operation> = { readonly input: Input<Name>; readonly found: boolean };
 
 export type PartnerAdapter<Name extends Operation = Operation> = {

@@ -70,9 +70,9 @@ const faultViolations = async <Name extends Operation>(
       ).catch(() => undefined);
       const { unavailable = [] }: { unavailable?: unknown[] } = { ...(result?.output as object) };
       if (!result || unavailable.length > 0) continue;
-      // The response does not affect the result.
+      // Skip responses that do not affect the result.
       if (original.status < 400 && isDeepStrictEqual(result.output, output)) continue;
-      // A service whose own 404 has no body leaves the adapter nothing to check.
+      // Only a warning if the service's own 404 has no body, because the adapter then has nothing to check.
       const severity = original.status === 404 && original.body === '' ? 'warning' : 'error';
       violations.push({
         check,
@@ -106,8 +106,8 @@ const requestViolations = (input: object, recorded: readonly Recorded[]): Adapte
 };
 
 /**
- * The conformance suite, without a network: replays a partner's responses to one question, in the order of the adapter's
- * requests, and again with each response replaced by a fault. An empty list means that the adapter conforms.
+ * Runs the conformance suite offline. Replays a partner's responses for one input, in request order, and then
+ * again with each response replaced by a fault. Returns an empty list if the adapter conforms.
  */
 export const checkPartnerAdapter = async <Name extends Operation>(
   adapter: PartnerAdapter<Name>,

@@ -7,7 +7,7 @@ import { withPersonIds } from '../person-ids.ts';
 import { assertConsistent } from '../powers.ts';
 import type { Input, Operation, Output } from './adapter.ts';
 
-/** What the order desk gets from each operation. */
+/** The validated result type of each operation. */
 export type Value<Name extends Operation> = Name extends 'powers'
   ? CompanyPowers
   : Name extends 'registry'
@@ -19,7 +19,8 @@ const text = z.string().nullable();
 const instant = z.iso.datetime({ offset: true });
 const whole = z.int().min(0);
 const days = whole.max(36_500);
-// A formatted document would match nobody, which reads as "not an operator" or "unknown person".
+// Reject punctuated CPFs and CNPJs: they would match nobody, and be misread as "not an operator" or "unknown
+// person".
 const cpf = z
   .string()
   .refine((given) => /^\d{11}$/.test(given) && isCpf(given), 'expected a CPF without punctuation');
@@ -143,7 +144,7 @@ const readPowers = (output: unknown, { company, power }: Input<'powers'>): Compa
   });
   if (!parsed.ok) {
     const violations = parsed.violations.slice(0, 5).map(({ pointer, message }) => {
-      // What was found may be personal data.
+      // Strip the value from the message, because it may be personal data.
       return `${pointer.replace(/^\/people/, '/representatives')} ${message.replace(/,? found .*/s, '')}`;
     });
     throw new Error(violations.join('; '));
@@ -152,11 +153,14 @@ const readPowers = (output: unknown, { company, power }: Input<'powers'>): Compa
   return output === null ? { ...powers, isUnknown: true } : powers;
 };
 
-/** Nobody may be notified who is not a party of the order. */
+/** Keeps only the requested entries, so that nobody outside the order is notified. */
 const among = <Item extends { document: string }>(items: Item[], documents: readonly string[]): Item[] =>
   items.filter(({ document }) => documents.includes(document));
 
-/** Validates what an adapter returned. Each throws where it departs from the contract or is about something else. */
+/**
+ * Validators for each operation's adapter output. Each throws if the output violates the contract or does not
+ * match the request.
+ */
 export const readOutput: { [Name in Operation]: (output: unknown, input: Input<Name>) => Value<Name> } = {
   parameters: (output, { areaId }) =>
     area

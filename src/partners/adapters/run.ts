@@ -75,7 +75,7 @@ export const runAdapter = async <Name extends Operation>(
           'malformed',
           `the adapter exceeds ${limits.requests} requests or ${limits.bytes} bytes`,
         );
-      // In the order of the requests, whichever response comes first.
+      // Reserve a slot now, so that responses are recorded in request order.
       const slot = slots.push(undefined) - 1;
       const { status, headers, json, raw } = await send(exchange);
       bytes += raw.length;
@@ -100,7 +100,7 @@ export const runAdapter = async <Name extends Operation>(
     const given = await unlessAborted(Promise.resolve(adapter.ask(structuredClone(input), http)), deadline);
     if (failures.length > 0 && !admitsOutage(given)) throw failures[0];
     if (given === undefined) throw new Error('the adapter returned nothing; return null for "not found"');
-    // As evidence will hold it: without undefined members.
+    // Round-trip through JSON to drop undefined fields, as the stored evidence will.
     const output: unknown = JSON.parse(JSON.stringify(given));
     const value = readOutput[adapter.operation](output, input);
     return { value, output, recorded: slots.filter((slot) => slot !== undefined) };
