@@ -53,13 +53,13 @@ describe('the API client', () => {
     },
   );
 
-  it('returns the response of a file unread', async () => {
+  it('returns the unread Response for a file download', async () => {
     const { call } = await serve(reply(200, 'application/pdf', '%PDF'));
     const response = await call('GET /v1/orders/{orderKey}/document', { path: { orderKey: 'o' } });
     expect(await response.text()).toBe('%PDF');
   });
 
-  it('throws the problem document', async () => {
+  it('throws an ApiError with the fields of the problem document', async () => {
     const violations = [{ pointer: '/power', message: 'unknown power' }];
     const problem = { type: '/problems/invalid-request', title: 'Invalid', requestId: 'r1', violations };
     const { call } = await serve(reply(422, 'application/problem+json', JSON.stringify(problem)));

@@ -33,7 +33,7 @@ const company = (n: number, more: object = {}) => ({
 });
 
 describe('the example file, without any partner system', () => {
-  it('is stored once, under the operating-system user', async () => {
+  it('stores the example file once and audits it under the operating-system user', async () => {
     expect((await desk.mandates(['apply', example])).stdout).toContain(
       'companies: 1 new, 0 changed, 0 unchanged',
     );
@@ -49,7 +49,7 @@ describe('the example file, without any partner system', () => {
     expect(rows).toEqual([{ quem: userInfo().username, acao: 'mandate.apply' }]);
   });
 
-  it('gives two combinations up to R$ 50.000,00 and three above', async () => {
+  it('yields two signer combinations up to R$ 50.000,00 and three above', async () => {
     const small = await desk.orderFor(aurora, { amountCents: 5_000_000 });
     expect(combinationsOf(small)).toEqual(['Helena Prado', 'Otávio Lins']);
     expect(small.evidence.map(({ partner }) => partner)).toEqual(
@@ -76,7 +76,7 @@ describe('the example file, without any partner system', () => {
 });
 
 describe('an invalid file', () => {
-  it('is refused whole, with the line and reason of every error', async () => {
+  it('rejects the whole file and reports the line and reason of every error', async () => {
     const before = await count('versoes_mandato');
     const error = await refusal(`companies:
   - { cnpj: "${cnpjNumber(1)}", name: Boa }
@@ -144,7 +144,7 @@ empresas: []
   });
 
   it.each(['', 'companies: [', 'companies:\n  - rules: [{ power: * }]', 'companies: 3'])(
-    'refuses %j',
+    'rejects the malformed file %j with a line number',
     async (text) => {
       expect((await refusal(text)).message).toMatch(/line \d/);
     },
@@ -174,7 +174,7 @@ describe('a valid file', () => {
     expect(await count('versoes_mandato')).toBe(before);
   });
 
-  it('is active at once, as a new version, also when applied twice at the same time', async () => {
+  it('activates a change immediately as one new version, even if it is applied twice concurrently', async () => {
     await desk.apply({ companies: [company(13)] });
     expect((await desk.orderFor(cnpjNumber(13))).verdict).toBe('quorum');
     const denied = { companies: [company(13, { people: [{ ...company(13).people[0], access: false }] })] };
@@ -184,7 +184,7 @@ describe('a valid file', () => {
     expect(await count(`versoes_mandato WHERE chave = '${cnpjNumber(13)}'`)).toBe(2);
   });
 
-  it('may define a power after using it', async () => {
+  it('accepts a file that defines a power after using it', async () => {
     const rules = [{ power: 'sell_real_estate', signers: [{ diretor: 1 }] }];
     await desk.apply({
       companies: [company(14, { rules })],
@@ -194,7 +194,7 @@ describe('a valid file', () => {
   });
 
   it.each([['yaml'], ['json']])(
-    'is exported as %s with its documents, and applying that changes nothing',
+    'exports mandates as %s with their documents, and applying the export changes nothing',
     async (format) => {
       const folder = join(desk.home, format);
       await mkdir(folder);
@@ -214,7 +214,7 @@ describe('a valid file', () => {
     },
   );
 
-  it('is exported as it was on a past day', async () => {
+  it('exports the mandates as they were on a past day', async () => {
     await desk.db.query(
       `UPDATE versoes_mandato SET vigente_desde = '2020-03-01T02:59:00Z' WHERE chave = $1 AND versao = 1`,
       [cnpjNumber(13)],

@@ -63,26 +63,29 @@ describe.each([
   ['stored mandates', 100],
   ['the powers partner', 200],
   ['declared signing', 300],
-])('each clause decides an order through %s', (way, base) => {
-  it.concurrent.for(clauses)('$id', async ({ n, right, case: input }, { expect }) => {
-    const cnpj = cnpjNumber(base + n);
-    const isDeclared = way === 'declared signing';
-    // Two clauses assume R$ 290.000 already used this month. Only a request can declare usage, so the other
-    // modes place orders to consume it.
-    if (!isDeclared && JSON.stringify(input).includes('"usedCents":29000000'))
-      for (const amountCents of [10_000_000, 10_000_000, 9_000_000])
-        expect((await desk.orderFor(cnpj, { amountCents })).verdict).toBe('quorum');
-    const { amountCents, openAmount } = input.act;
-    const order = await desk.orderFor(cnpj, {
-      amountCents,
-      openAmount,
-      ...(isDeclared && { power: 'sign_receipt_term', ...asDeclared(asReceipt(input)) }),
-    });
-    expect(outcomeOf(order)).toEqual([
-      right?.verdict,
-      ...(right?.minimal ?? []).map((set) => set.join(' + ')).sort(),
-    ]);
-  });
+])('clauses supplied through %s', (way, base) => {
+  it.concurrent.for(clauses)(
+    'decides clause $id as expected',
+    async ({ n, right, case: input }, { expect }) => {
+      const cnpj = cnpjNumber(base + n);
+      const isDeclared = way === 'declared signing';
+      // Two clauses assume R$ 290.000 already used this month. Only a request can declare usage, so the other
+      // modes place orders to consume it.
+      if (!isDeclared && JSON.stringify(input).includes('"usedCents":29000000'))
+        for (const amountCents of [10_000_000, 10_000_000, 9_000_000])
+          expect((await desk.orderFor(cnpj, { amountCents })).verdict).toBe('quorum');
+      const { amountCents, openAmount } = input.act;
+      const order = await desk.orderFor(cnpj, {
+        amountCents,
+        openAmount,
+        ...(isDeclared && { power: 'sign_receipt_term', ...asDeclared(asReceipt(input)) }),
+      });
+      expect(outcomeOf(order)).toEqual([
+        right?.verdict,
+        ...(right?.minimal ?? []).map((set) => set.join(' + ')).sort(),
+      ]);
+    },
+  );
 });
 
 const names = ['ana', 'bia', 'caio', 'duda', 'enzo', 'pres', 'vice'];
@@ -172,14 +175,14 @@ const templates: Record<
   },
 };
 
-describe('each template decides an order', () => {
-  it('of the twenty', () => {
+describe('rule templates', () => {
+  it('has a test case for every template', () => {
     expect(Object.keys(templates)).toEqual(listTemplates().map(({ id }) => id));
   });
 
   const cases = Object.entries(templates).map(([template, one], n) => ({ template, n, ...one }));
   it.concurrent.for(cases)(
-    '$template',
+    'decides an order with the template $template',
     async ({ template, n, people, order, signers, fact, ...given }, { expect }) => {
       const company = {
         cnpj: cnpjNumber(400 + n),
@@ -218,7 +221,7 @@ describe('contract version 2 in stored mandates', () => {
   const verdict = async (cnpj: string, change: object = {}) =>
     (await desk.orderFor(cnpj, change)).parties[0]?.verdict;
 
-  it('holds an approval to its ceiling, term and subject, and ends the decision with it', async () => {
+  it('limits an approval to its ceiling, term and subject, and expires the decision with it', async () => {
     const approval = {
       fact: 'conselho',
       upTo: '100000.00',
@@ -276,7 +279,7 @@ describe('contract version 2 in stored mandates', () => {
       611,
       `date_trunc('year', now(), 'America/Sao_Paulo') + make_interval(months => (extract(quarter FROM now() AT TIME ZONE 'America/Sao_Paulo') > 2)::int * 6)`,
     ],
-  ])('limits per %s from its first instant', async (per, n, start) => {
+  ])('resets a %s limit at the first instant of the period', async (per, n, start) => {
     const cnpj = await store(n, { people: [{ ...ana, limits: [{ per, upTo: '150000.00' }] }] });
     // Process the mandate change now. If it reached the order after its usage was backdated, the order would
     // be charged again for today.
@@ -292,7 +295,7 @@ describe('contract version 2 in stored mandates', () => {
     expect(await verdict(cnpj)).toBe('quorum');
   });
 
-  it('reads declared signing as version 2 if it has one of its members', async () => {
+  it('treats declared signing as contract version 2 if it uses a version 2 field', async () => {
     const rules = [
       {
         id: 'r',

@@ -26,8 +26,8 @@ const operations = async (): Promise<{ method: string; path: string; open: boole
   );
 };
 
-describe('every route of the API', () => {
-  it('is documented, and refuses whoever brings no token', async () => {
+describe('API authentication', () => {
+  it('documents every route, and rejects requests without a token', async () => {
     const all = await operations();
     expect(all.map(({ method, path }) => `${method} ${path.replace(order.orderKey, '{orderKey}')}`)).toEqual(
       expect.arrayContaining([
@@ -69,7 +69,7 @@ describe('every route of the API', () => {
   /** Routes that accept any valid token, because they handle only the caller's own data. */
   const forAnyToken = ['GET /v1/events', 'POST /v1/feedback'];
 
-  it('refuses a token without its scope', async () => {
+  it("rejects a token that lacks the route's scope", async () => {
     const reports = await desk.token('CRD01', 'reports:read');
     const orders = await desk.token('CRD01', 'orders:read');
     for (const { method, path, open } of await operations()) {
@@ -79,7 +79,7 @@ describe('every route of the API', () => {
     }
   });
 
-  it('takes tokens of the issuer that is configured, and no others', async () => {
+  it('rejects tokens that the configured issuer did not sign', async () => {
     const [header, payload] = (await desk.token('CRD01', 'orders:read')).split('.');
     for (const as of [`${header}.${payload}.${'A'.repeat(342)}`, 'a.b.c'])
       expect((await desk.call('GET', '/v1/orders', { as })).status).toBe(401);
@@ -89,7 +89,7 @@ describe('every route of the API', () => {
 describe("another area's orders", () => {
   const there = { type: '/problems/not-found', status: 404 };
 
-  it('are not there: not to be read, cancelled or reviewed', async () => {
+  it("returns 404 when reading, cancelling or reviewing another area's order", async () => {
     const nowhere = 'ord_01ARZ3NDEKTSV4RRFFQ69G5FAV';
     for (const key of [order.orderKey, nowhere]) {
       expect(await desk.call('GET', `/v1/orders/${key}`, { as: neighbour })).toMatchObject({ body: there });
@@ -105,7 +105,7 @@ describe("another area's orders", () => {
     expect(await desk.order(order.orderKey)).toMatchObject({ status: 'processing' });
   });
 
-  it('are in no list, and asking for them by area is forbidden', async () => {
+  it("omits another area's orders from lists, and forbids filtering by that area", async () => {
     const list = await desk.call<{ items: unknown[] }>('GET', '/v1/orders', { as: neighbour });
     expect(list.body.items).toEqual([]);
     expect(await desk.call('GET', '/v1/orders?areaId=CRD01', { as: neighbour })).toMatchObject({
@@ -114,7 +114,7 @@ describe("another area's orders", () => {
     });
   });
 
-  it('are not made or tried out for it', async () => {
+  it('forbids placing or simulating an order for another area', async () => {
     for (const path of ['/v1/orders', '/v1/orders/simulate'])
       expect(await desk.call('POST', path, { as: neighbour, body: orderOf('alone') })).toMatchObject({
         status: 403,
@@ -122,14 +122,14 @@ describe("another area's orders", () => {
       });
   });
 
-  it('send it no messages', async () => {
+  it("does not return messages about another area's orders", async () => {
     await desk.decide(orderOf('alone'));
     const { body } = await desk.call<{ messages: unknown[] }>('GET', '/v1/messages', { as: neighbour });
     expect(body.messages).toEqual([]);
   });
 });
 
-describe('odd input in the address', () => {
+describe('malformed URLs', () => {
   it.each([
     ['/v1/orders/ord_%00', 404],
     ["/v1/orders/' OR 1=1 --", 404],
@@ -150,7 +150,7 @@ describe('odd input in the address', () => {
     ['/v1/messages?after=99999999999999999999-1', 400],
     ['/v1/messages?after=1-9999999999999999999', 400],
     ['/v1/messages?after=1-1%00', 400],
-  ])('is refused without a failure: %s', async (path, status) => {
+  ])('rejects %s with a 4xx problem', async (path, status) => {
     const answer = await desk.call<{ type: string }>('GET', path);
     expect([path, answer.status]).toEqual([path, status]);
     expect(answer.body.type).toMatch(/^\/problems\//);

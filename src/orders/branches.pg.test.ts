@@ -25,8 +25,8 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-describe('an order with quorum is completed', () => {
-  it.each(byEnd.quorum ?? [])('$name', ({ name }) => {
+describe('orders with quorum', () => {
+  it.each(byEnd.quorum ?? [])('completes the order: $name', ({ name }) => {
     const order = orderOf(name);
     expect(order).toMatchObject({
       status: 'completed',
@@ -43,7 +43,7 @@ describe('the people who are asked to sign', () => {
     'signers' in end ? [{ name, signers: end.signers ?? [] }] : [],
   );
 
-  it.each(cases)('are exactly those of the case: $name', async ({ name, signers }) => {
+  it.each(cases)('notifies exactly the expected signers: $name', async ({ name, signers }) => {
     const order = await desk.until(
       orderOf(name).orderKey,
       ({ notifications }) => notifications.length >= signers.length,
@@ -56,14 +56,14 @@ describe('the people who are asked to sign', () => {
   });
 });
 
-describe('an order without quorum fails with its reason', () => {
-  it.each(byEnd.no_quorum ?? [])('$name', ({ name, expect: end }) => {
+describe('orders without quorum', () => {
+  it.each(byEnd.no_quorum ?? [])('fails the order with its reason: $name', ({ name, expect: end }) => {
     expect(orderOf(name)).toMatchObject({ status: 'failed', ...end, waiting: null });
   });
 });
 
-describe('an order that breaks a rule of the area is refused', () => {
-  it.each(byEnd.refused ?? [])('$name', async ({ request }) => {
+describe("orders that violate the area's parameters", () => {
+  it.each(byEnd.refused ?? [])('rejects the order with 422: $name', async ({ request }) => {
     const answer = await desk.call<{ type: string; violations: unknown[] }>('POST', '/v1/orders', {
       body: request,
     });
@@ -72,13 +72,13 @@ describe('an order that breaks a rule of the area is refused', () => {
     expect(answer.body.violations.length).toBeGreaterThan(0);
   });
 
-  it('and leaves nothing behind', async () => {
+  it('stores nothing for a rejected order', async () => {
     const { rows } = await desk.db.query('SELECT count(*)::int AS n FROM envelopes');
     expect(rows).toEqual([{ n: decided.length }]);
   });
 });
 
-describe('simulation decides as the order would be, and stores none', () => {
+describe('order simulation', () => {
   // One case per outcome is enough, because simulations and orders share their decision code.
   const simulated = [
     ...new Map(
@@ -86,13 +86,16 @@ describe('simulation decides as the order would be, and stores none', () => {
     ).values(),
   ];
 
-  it.each(simulated)('$name', async ({ request, expect: end }) => {
-    const answer = await desk.call('POST', '/v1/orders/simulate', { body: request });
-    const { signers: _, ...ends } = end as Extract<typeof end, { verdict: string }>;
-    expect(answer).toMatchObject({ status: 200, body: { ...ends, waiting: null } });
-  });
+  it.each(simulated)(
+    'simulates the same verdict as a real order: $name',
+    async ({ request, expect: end }) => {
+      const answer = await desk.call('POST', '/v1/orders/simulate', { body: request });
+      const { signers: _, ...ends } = end as Extract<typeof end, { verdict: string }>;
+      expect(answer).toMatchObject({ status: 200, body: { ...ends, waiting: null } });
+    },
+  );
 
-  it('but the access is in the audit trail', async () => {
+  it('records each simulation in the audit trail', async () => {
     const { rows } = await desk.db.query(
       `SELECT count(*)::int AS n, min(quem) AS quem, count(*) FILTER (WHERE requisicao LIKE 'req_%')::int AS with_id
        FROM trilha_auditoria WHERE acao = 'order.simulate'`,

@@ -59,8 +59,8 @@ const holding = async (orderKey: string): Promise<{ letGo: () => Promise<void> }
   return { letGo: () => client.end() };
 };
 
-describe('outcomes that are written together', () => {
-  it('are each written with what belongs to them', async () => {
+describe('batched outcome writes', () => {
+  it('writes each batched outcome with its own message and event', async () => {
     const keys = await Promise.all([placed(), placed(), placed()]);
     const outcomes = keys.map((key) => failing(key));
     expect(await Promise.all(outcomes.map(write))).toEqual([true, true, true]);
@@ -73,7 +73,7 @@ describe('outcomes that are written together', () => {
     }
   });
 
-  it('of one order are one: twins of a job in the same batch', async () => {
+  it('writes only one of two outcomes for the same order in a batch', async () => {
     const [orderKey, other] = await Promise.all([placed(), placed()]);
     const twins = [failing(orderKey), failing(orderKey), failing(other)];
     const written = await Promise.all(twins.map(write));
@@ -83,14 +83,14 @@ describe('outcomes that are written together', () => {
     expect(await messagesOf(orderKey)).toEqual([winner?.message?.id]);
   });
 
-  it('leave out an order that is decided already', async () => {
+  it('skips an order that is already decided', async () => {
     const [decided, open] = await Promise.all([placed(), placed()]);
     await write(failing(decided));
     expect(await Promise.all([write(failing(decided)), write(failing(open))])).toEqual([false, true]);
     expect(await messagesOf(decided)).toHaveLength(1);
   });
 
-  it('do not fail for one that can not be stored', async () => {
+  it('writes the other outcomes if one in the batch cannot be stored', async () => {
     const [good, bad] = await Promise.all([placed(), placed()]);
     const [written, refused] = await Promise.allSettled([
       write(failing(good)),
@@ -102,8 +102,8 @@ describe('outcomes that are written together', () => {
   });
 });
 
-describe('evidence that is kept together', () => {
-  it('is each under its order', async () => {
+describe('batched evidence writes', () => {
+  it('stores each response under its own order', async () => {
     const keys = await Promise.all([placed(), placed()]);
     await Promise.all(keys.map((key, index) => answerOf(key, JSON.stringify({ index }))));
     const loaded = await Promise.all(
@@ -115,7 +115,7 @@ describe('evidence that is kept together', () => {
     ]);
   });
 
-  it('of an order that is gone fails alone', async () => {
+  it('fails only the evidence of an order that no longer exists', async () => {
     const orderKey = await placed();
     const [gone, kept] = await Promise.allSettled([
       answerOf('ord_00000000000000000000000000'),
@@ -125,7 +125,7 @@ describe('evidence that is kept together', () => {
     expect(kept.status).toBe('fulfilled');
   });
 
-  it('is used again until its partner says that something changed of a party, or of its people', async () => {
+  it('reuses evidence until its partner reports a change to a party or its people', async () => {
     const [orderKey, undecided] = await Promise.all([placed(), placed()]);
     await Promise.all([answerOf(orderKey), answerOf(undecided)]);
     await desk.db.query(
@@ -148,7 +148,7 @@ describe('evidence that is kept together', () => {
   });
 });
 
-it('outcomes and evidence do not wait for an order that another session holds', async () => {
+it('writes outcomes and evidence without waiting for another order that is locked', async () => {
   const [held, free] = await Promise.all([placed(), placed()]);
   const session = await holding(held);
   const waiting = Promise.all([write(failing(held)), answerOf(held)]);
@@ -158,7 +158,7 @@ it('outcomes and evidence do not wait for an order that another session holds', 
   expect(await waiting).toEqual([true, undefined]);
 });
 
-it('says only of drafts that they are in processing, and waits for nobody who holds one', async () => {
+it('marks only drafts as processing, and skips locked ones', async () => {
   const [held, decided, draft] = await Promise.all([placed(), placed(), placed()]);
   await write(failing(decided));
   const session = await holding(held);
@@ -168,8 +168,8 @@ it('says only of drafts that they are in processing, and waits for nobody who ho
   expect(found.map(({ status }) => status)).toEqual(['draft', 'failed', 'processing']);
 });
 
-describe('orders that are loaded together', () => {
-  it('are each the one asked for, and null where there is none', async () => {
+describe('batched order loading', () => {
+  it('returns each requested order, and null for an unknown key', async () => {
     const [one, other] = await Promise.all([placed(), placed()]);
     const asked = [one, 'ord_00000000000000000000000000', other, one];
     const loaded = await Promise.all(

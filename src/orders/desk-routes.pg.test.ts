@@ -48,22 +48,22 @@ const requester = ({ parties: [party] }: OrderView): PartyView => {
 
 const keysOf = ({ items }: { items: OrderSummary[] }): string[] => items.map(({ orderKey }) => orderKey);
 
-describe('an order for people', () => {
-  it('calls the company by its name, in the order and in the list', async () => {
+describe('the order view', () => {
+  it('shows the company name in the order and in the list', async () => {
     expect(joint.requester.name).toBe('Aurora Alimentos S.A.');
     const list = await get<{ items: OrderSummary[] }>('/v1/orders?q=aurora');
     expect(list.items.map(({ requester }) => requester.name)).toEqual(['Aurora Alimentos S.A.']);
     expect(list.items[0]?.combinations).toBe(2);
   });
 
-  it('shows no combination where a rule forbids the act, whatever the engine knows', () => {
+  it('shows no combinations if a rule forbids the act', () => {
     const party = requester(forbidden);
     expect(party).toMatchObject({ verdict: 'no_quorum', combinations: [], combinationsTotal: 0 });
     expect(party.explanation).not.toMatch(/pode ser assinad[oa] por/i);
     expect(party.people.every(({ signer }) => !signer)).toBe(true);
   });
 
-  it('says what would lead to a quorum, in sentences with names and without ids', () => {
+  it('describes remedies in sentences that use names instead of ids', () => {
     const party = requester(expired);
     expect(party.remedies.length).toBeGreaterThan(0);
     for (const { steps, signers } of party.remedies) {
@@ -76,7 +76,7 @@ describe('an order for people', () => {
     }
   });
 
-  it('says who was told, over which channel, and when', async () => {
+  it('lists who was notified and when', async () => {
     const told = await eventually('everybody to be told', async () => {
       const { notifications } = await desk.order(joint.orderKey);
       return notifications.length === 3 ? notifications : undefined;
@@ -109,27 +109,27 @@ describe('search', () => {
       expect(found.companies).toContainEqual({ document: cnpj, name: 'Aurora Alimentos S.A.', orders: 1 });
   });
 
-  it('finds an order by its number, and nothing by one that is none', async () => {
+  it('finds an order by its key, and nothing for an unknown key', async () => {
     expect(keysOf(await get(`/v1/orders?q=${joint.orderKey}`))).toEqual([joint.orderKey]);
     expect(keysOf(await get('/v1/orders?q=ord_00000000000000000000000000'))).toEqual([]);
   });
 
   it.each(["' | !", '%%', '\\\\', '&&', '()', "a'b:*", 'ç~^´', '\u{1f600}x'])(
-    'takes %j for what it is: a text',
+    'treats %j as literal search text',
     async (text) => {
       expect(keysOf(await get(`/v1/orders?q=${encodeURIComponent(text)}`))).toEqual([]);
     },
   );
 
   it.each(['/v1/orders?q=a%00b', '/v1/search?q=a%00b'])(
-    'refuses %s, which nothing can be called',
+    'rejects %s because it contains U+0000',
     async (path) => {
       const { status, text } = await desk.call('GET', path);
       expect([status, text]).toEqual([422, expect.stringContaining('without U+0000')]);
     },
   );
 
-  it('shows nobody the companies and orders of other areas', async () => {
+  it('hides the companies and orders of other areas', async () => {
     const other = await desk.token('CRD02', 'orders:read');
     expect(await get('/v1/search?q=aurora', other)).toEqual({ companies: [], orders: [] });
     const company = await get<CompanyView & { last: unknown }>(`/v1/companies/${cnpj}`, other);
@@ -138,13 +138,13 @@ describe('search', () => {
 });
 
 describe('a company', () => {
-  it('has its name before it has an order', async () => {
+  it("returns a company's name before it has any order", async () => {
     const { cnpj, nome } = demo('majority').company;
     expect(await get(`/v1/companies/${cnpj}`)).toMatchObject({ name: nome, orders: 0, last: null });
     expect(await get('/v1/companies/00000000000191')).toMatchObject({ name: null, orders: 0 });
   });
 
-  it('keeps its name while the partner that knows it is away', async () => {
+  it('returns the stored company name while the registry is down', async () => {
     const { id } = desk.sandbox.faults.add({ partner: 'registry', kind: 'outage' });
     const found = await get<CompanyView & { last: OrderSummary }>(
       `/v1/companies/${demo('joint').company.cnpj}`,
@@ -169,7 +169,7 @@ describe("a company's rules", () => {
     ...['joint', 'half', 'bands', 'mandatory', 'not_together', 'both_groups_cumulative', 'monthly_limit'],
     ...['forbidden', 'all_reserved', 'expired_membership', 'no_rule_for_act', 'no_representatives'],
     ...['unread_rule', 'other_reservation', 'not_the_requester', 'groups_not_available'],
-  ])('decide as an order of %s does', async (key) => {
+  ])('returns rules that give the same decision as an order for %s', async (key) => {
     const { input } = await get<Rules>(path(key));
     const body = { ...input, act: { ...input.act, amountCents: 12_500_000 } };
     const decider = await desk.token('CRD01', 'quorum:decide');
@@ -179,7 +179,7 @@ describe("a company's rules", () => {
     expect(decided.body).toMatchObject({ verdict, reasons, people, coalitions });
   });
 
-  it('name people without their documents, and are noted in the audit trail', async () => {
+  it('names people without their CPFs, and audits the access', async () => {
     const { text, body } = await desk.call<Rules>('GET', path('joint'));
     expect(body.name).toBe('Aurora Alimentos S.A.');
     expect(body.people.map(({ name }) => name).toSorted()).toEqual([
@@ -195,7 +195,7 @@ describe("a company's rules", () => {
     expect(rows).not.toEqual([]);
   });
 
-  it('are told only as orders are: to who may use the area, for acts that it has, from partners that answer', async () => {
+  it('requires access to the area, an act that the area allows, and available partners', async () => {
     const other = await desk.token('CRD02', 'orders:write');
     expect((await desk.call('GET', path('joint'), { as: other })).status).toBe(403);
     expect((await desk.call('GET', path('joint', { power: 'fly' }))).status).toBe(422);
@@ -209,8 +209,8 @@ describe("a company's rules", () => {
   });
 });
 
-describe('the views', () => {
-  it('have counts that agree with the lists behind them', async () => {
+describe('order lists and counts', () => {
+  it('returns counts that match the corresponding lists', async () => {
     const counts = await get<OrderCounts>('/v1/orders/counts');
     expect(counts).toMatchObject({ waitingPartner: 0, needsReview: 1, noQuorumToday: 2, today: 4 });
     const from = `from=${counts.todaySince}`;
@@ -221,7 +221,7 @@ describe('the views', () => {
     expect(keysOf(await get('/v1/orders?waiting=needs_review'))).toEqual([doubtful.orderKey]);
   });
 
-  it('are filtered by reason, amount, act and author', async () => {
+  it('filters orders by failure reason, amount, power and author', async () => {
     const reason = requester(forbidden).failureReason;
     expect(keysOf(await get(`/v1/orders?failureReason=${reason}`))).toEqual([forbidden.orderKey]);
     expect(keysOf(await get('/v1/orders?minAmountCents=12500001'))).toEqual([]);
@@ -234,7 +234,7 @@ describe('the views', () => {
 });
 
 describe('reviews', () => {
-  it('are listed by deadline, with what is to be settled', async () => {
+  it('lists pending reviews with their deadlines and open questions', async () => {
     const reviewer = await desk.token('CRD01', 'orders:read orders:review');
     const { items, total } = await get<WaitingReviews>('/v1/reviews', reviewer);
     expect(total).toBe(1);
@@ -246,7 +246,7 @@ describe('reviews', () => {
     expect(requester(doubtful).doubts).toMatchObject([{ kind: 'reservation', reservation: 0 }]);
   });
 
-  it('show their consequence before they are given, and store nothing', async () => {
+  it('previews the result of a review without storing it', async () => {
     const reviewer = await desk.token('CRD01', 'orders:read orders:review');
     const [doubt] = requester(doubtful).doubts;
     if (doubt?.kind !== 'reservation') throw new Error('expected a reservation in doubt');
@@ -269,7 +269,7 @@ describe('a reminder', () => {
   const remind = (orderKey: string): Promise<ApiResponse<OrderView & Problem>> =>
     desk.call('POST', `/v1/orders/${orderKey}/remind`);
 
-  it('tells the people who sign once more, and nobody twice in ten minutes', async () => {
+  it('notifies the signers again, at most once in ten minutes', async () => {
     await desk.db.query(
       `UPDATE notificacoes SET enviada_em = enviada_em - interval '11 minutes' WHERE envelope_id = $1`,
       [joint.orderKey],
@@ -282,7 +282,7 @@ describe('a reminder', () => {
     });
   });
 
-  it('goes to those who can mend what is missing, and to nobody where an act is forbidden', async () => {
+  it('reminds people who can fix a missing quorum, and nobody if the act is forbidden', async () => {
     await desk.db.query(`UPDATE notificacoes SET enviada_em = enviada_em - interval '11 minutes'`);
     expect((await remind(forbidden.orderKey)).status).toBe(409);
     expect((await remind(doubtful.orderKey)).status).toBe(409);
@@ -297,7 +297,7 @@ describe('a reminder', () => {
 describe('orders from a spreadsheet', () => {
   const rows = [orderOf('alone'), orderOf('half'), orderOf('alone', { amountCents: -1 })];
 
-  it('are checked row by row', async () => {
+  it('validates and simulates each row of a batch', async () => {
     const { status, body } = await desk.call<{ items: CheckedRow[] }>('POST', '/v1/orders/batch/check', {
       body: { orders: rows },
     });
@@ -321,7 +321,7 @@ describe('orders from a spreadsheet', () => {
       },
     );
 
-  it('are all created, or none', async () => {
+  it('creates no orders if any row is invalid', async () => {
     const before = keysOf(await get('/v1/orders?limit=200'));
     const refused = await create(rows, 'all-or-none');
     expect(refused.status).toBe(422);
@@ -330,7 +330,7 @@ describe('orders from a spreadsheet', () => {
     expect(keysOf(await get('/v1/orders?limit=200'))).toEqual(before);
   });
 
-  it('are created once, however often they are sent, also after a part of them was lost', async () => {
+  it('creates each order once when a batch is retried, even after a partial run', async () => {
     const good = rows.slice(0, 2);
     const first = await create(good, 'monday');
     expect(first.status).toBe(201);
@@ -350,14 +350,14 @@ describe('the audit trail', () => {
   it.each([
     ['an order', () => joint.orderKey],
     ['its contract', () => 'CT-2026/0042'],
-  ])('is searched by %s, and names it as people do', async (_, text) => {
+  ])("finds audit entries by %s, and shows the order's contract and company", async (_, text) => {
     const found = await find(`q=${encodeURIComponent(text())}`);
     expect(found.map(({ action }) => action)).toContain('order.decide');
     for (const { order } of found)
       expect(order).toEqual({ contractId: 'CT-2026/0042', company: 'Aurora Alimentos S.A.' });
   });
 
-  it('is searched by person and by action, page by page, within the areas of who asks', async () => {
+  it("searches audit entries by person and action, with pagination, within the caller's areas", async () => {
     await desk.db.query(
       `INSERT INTO usuarios_portal (usuario_id, nome, ultima_entrada) VALUES ('area-CRD01', 'Ana Moreira', now())`,
     );
@@ -373,7 +373,7 @@ describe('the audit trail', () => {
     expect(await find('q=order.create', 'CRD02')).toEqual([]);
   });
 
-  it('is not read whole by mistake', async () => {
+  it('rejects an audit query over more than 31 days, or without the admin scope', async () => {
     const as = await desk.token('CRD01', 'admin');
     const { status, text } = await desk.call('GET', '/v1/audit?from=2020-01-01T00:00:00Z', { as });
     expect([status, text]).toEqual([422, expect.stringContaining('expected at most 31 days')]);
@@ -381,7 +381,7 @@ describe('the audit trail', () => {
   });
 });
 
-it('keeps what people say of a page, without the documents of others', async () => {
+it('stores page feedback with CPFs masked', async () => {
   const said = { page: '/relatorios', helpful: false, text: 'Falta o CPF 529.982.247-25 na planilha.' };
   expect((await desk.call('POST', '/v1/feedback', { body: said })).status).toBe(201);
   const { items } = await get<{ items: object[] }>('/v1/feedback', await desk.token('*', 'admin'));

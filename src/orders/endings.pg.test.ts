@@ -32,8 +32,8 @@ const waitingOrder = async () => {
   return desk.until(orderKey, isWaiting);
 };
 
-describe('a cancelled order', () => {
-  it('fails with "cancelada", which is no answer about quorum', async () => {
+describe('order cancellation', () => {
+  it('fails a cancelled order with "cancelada" and no verdict', async () => {
     const { orderKey } = await waitingOrder();
     const answer = await cancel(orderKey);
     expect(answer).toMatchObject({
@@ -51,7 +51,7 @@ describe('a cancelled order', () => {
     expect(rows).toEqual([{ coro_completo: null }]);
   });
 
-  it('tells so in one message, however often it is cancelled', async () => {
+  it('posts one message however often an order is cancelled', async () => {
     const { orderKey } = await waitingOrder();
     const answers = await Promise.all([cancel(orderKey), cancel(orderKey), cancel(orderKey)]);
     answers.push(await cancel(orderKey));
@@ -75,7 +75,7 @@ describe('a cancelled order', () => {
     expect(rows).toHaveLength(1);
   });
 
-  it('is not decided by a job that comes late', async () => {
+  it('does not let a late job decide a cancelled order', async () => {
     const { orderKey } = await waitingOrder();
     await cancel(orderKey);
     await desk.db.query(
@@ -91,7 +91,7 @@ describe('a cancelled order', () => {
     expect(await messagesOf(orderKey)).toHaveLength(1);
   });
 
-  it('was open: a decided one is a conflict and stays as it is', async () => {
+  it('responds with 409 to cancelling a decided order, and leaves it unchanged', async () => {
     const { orderKey } = await desk.decide(orderOf('alone'));
     expect(await cancel(orderKey)).toMatchObject({ status: 409, body: { type: '/problems/conflict' } });
     expect(await desk.order(orderKey)).toMatchObject({ status: 'completed' });
@@ -99,7 +99,7 @@ describe('a cancelled order', () => {
 });
 
 describe('an order that stays undetermined past the time limit of its area', () => {
-  it('fails as undetermined, never as "no quorum"', async () => {
+  it('fails an overdue order as undetermined, never as "no quorum"', async () => {
     const { orderKey } = await waitingOrder();
     await desk.db.query(
       `UPDATE envelopes SET prazo_decisao = now() - interval '1 second' WHERE envelope_id = $1`,
@@ -132,7 +132,7 @@ describe('an order that stays undetermined past the time limit of its area', () 
   });
 
   it.each([new Problem('too-much-work', 'Stopped.'), new DecisionFailure('Stopped.')])(
-    'fails where the engine can not decide it, which is tried again only until then: %s',
+    'retries an order that the engine cannot decide until its deadline, then fails it: %s',
     async (fault) => {
       const { orderKey } = await waitingOrder();
       const decisions = { decide: () => Promise.reject(fault) };
@@ -153,7 +153,7 @@ describe('an order that stays undetermined past the time limit of its area', () 
     },
   );
 
-  it('is decided after all where what it waited for is there by then', async () => {
+  it('does not count an order that was decided in time as overdue', async () => {
     const { orderKey } = await desk.place(orderOf('alone'));
     const decided = await desk.until(orderKey, isDecided);
     expect(decided).toMatchObject({ verdict: 'quorum' });
@@ -162,7 +162,7 @@ describe('an order that stays undetermined past the time limit of its area', () 
 });
 
 describe('a draft that was never assembled', () => {
-  it('is abandoned after thirty days, with a message', async () => {
+  it('abandons a draft after thirty days and posts a message', async () => {
     const { orderKey } = await waitingOrder();
     await desk.db.query(
       `UPDATE envelopes SET status_envelope = 'rascunho', motivo_espera = NULL, tentativas = 99,
@@ -183,7 +183,7 @@ describe('a draft that was never assembled', () => {
     expect(told.notifications).toMatchObject([{ person: null, template: 'order_refused' }]);
   });
 
-  it('is not ended by a worker whose clock is four days ahead', async () => {
+  it("does not end an order when a worker's clock is four days ahead", async () => {
     const { orderKey } = await waitingOrder();
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 4 * 86_400_000 });
     try {
@@ -197,7 +197,7 @@ describe('a draft that was never assembled', () => {
     });
   });
 
-  it('gets another attempt past its time limit, if its job was lost', async () => {
+  it('retries an overdue draft whose job was lost', async () => {
     const { orderKey } = await desk.place(orderOf('alone'));
     await desk.until(orderKey, isDecided);
     await desk.db.query(

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { openFairPriority } from './fair-priority.ts';
 
-it('an area that floods the desk goes behind the others, and is forgiven', () => {
+it('lowers the priority of an area that floods the queue, and restores it over time', () => {
   let now = 0;
   const turnOf = openFairPriority(() => now);
   const flood = Array.from({ length: 1_000 }, () => turnOf('CRD01'));

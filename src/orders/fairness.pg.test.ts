@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-it("a client's simulation leaves the event loop to others", async () => {
+it('runs a large simulation mostly off the event loop', async () => {
   const before = { all: process.cpuUsage(), thread: process.threadCpuUsage() };
   const { status } = await desk.call('POST', '/v1/orders/simulate', { body: largeOrder(100, 20) });
   expect(status).toBe(200);
@@ -21,7 +21,7 @@ it("a client's simulation leaves the event loop to others", async () => {
   expect((own ?? 0) / (all ?? 0)).toBeLessThan(0.7);
 });
 
-it("an area's large orders hold up no other's", async () => {
+it("does not let one area's large orders delay another area's order", async () => {
   await Promise.all([1, 2, 3, 4].map((seed) => desk.place(largeOrder(seed, 20))));
   const as = await desk.token('CRD02', 'orders:read orders:write');
   await desk.decide(orderOf('alone', { areaId: 'CRD02' }), { as });

@@ -40,8 +40,8 @@ const ordersIn = async (): Promise<number> => {
   return rows[0]?.n ?? 0;
 };
 
-describe('the same Idempotency-Key', () => {
-  it('with the same body is answered again, byte by byte, and nothing is done again', async () => {
+describe('a repeated Idempotency-Key', () => {
+  it('replays the first response byte for byte for the same key and body, and creates nothing', async () => {
     const key = randomUUID();
     const first = await post(key);
     const before = await ordersIn();
@@ -54,7 +54,7 @@ describe('the same Idempotency-Key', () => {
     expect(await ordersIn()).toBe(before);
   });
 
-  it('is one body also where only its white space differs', async () => {
+  it('treats bodies that differ only in whitespace as the same', async () => {
     const key = randomUUID();
     const first = await post(key);
     const again = await desk.call('POST', '/v1/orders', {
@@ -64,7 +64,7 @@ describe('the same Idempotency-Key', () => {
     expect(again.text).toBe(first.text);
   });
 
-  it('with another body is refused', async () => {
+  it('rejects the same key with a different body', async () => {
     const key = randomUUID();
     await post(key);
     expect(await post(key, orderOf('alone', { amountCents: 1_000 }))).toMatchObject({
@@ -73,7 +73,7 @@ describe('the same Idempotency-Key', () => {
     });
   });
 
-  it('answers nothing that another route is asked for', async () => {
+  it('rejects the same key on a different route', async () => {
     const key = randomUUID();
     const as = await desk.token('CRD01', 'orders:write reports:write');
     expect((await post(key, request, { as })).status).toBe(201);
@@ -85,7 +85,7 @@ describe('the same Idempotency-Key', () => {
     expect(asked).toMatchObject({ status: 422, body: { type: '/problems/idempotency-key-reused' } });
   });
 
-  it('of another client is another key', async () => {
+  it('scopes keys by client', async () => {
     const key = randomUUID();
     const first = await post(key);
     const other = await post(key, request, { as: await desk.token('CRD01', 'orders:write orders:review') });
@@ -93,7 +93,7 @@ describe('the same Idempotency-Key', () => {
     expect(other.body.orderKey).not.toBe(first.body.orderKey);
   });
 
-  it('of another person at the same client is another key', async () => {
+  it('scopes keys by user within a client', async () => {
     const key = randomUUID();
     const ana = await placeAs(principalOf('portal', 'ana'), key);
     const bia = await placeAs(principalOf('portal', 'bia'), key);
@@ -103,7 +103,7 @@ describe('the same Idempotency-Key', () => {
     expect(await placeAs(principalOf('portal', 'ana'), key)).toEqual({ ...ana, replayed: true });
   });
 
-  it('answers nobody who may not have the order any more', async () => {
+  it('does not replay a response to a caller who has lost access to the area', async () => {
     const key = randomUUID();
     await placeAs(principalOf('area-CRD01'), key);
     await expect(placeAs(principalOf('area-CRD01', 'area-CRD01', 'CRD02'), key)).rejects.toMatchObject({
@@ -111,20 +111,20 @@ describe('the same Idempotency-Key', () => {
     });
   });
 
-  it('is answered while every partner is down', async () => {
+  it('replays a response while every partner is down', async () => {
     const key = randomUUID();
     const first = await post(key);
     desk.sandbox.faults.add({ partner: '*', kind: 'outage' });
     expect(await post(key)).toMatchObject({ status: 201, text: first.text });
   });
 
-  it('is free again where the first request was refused', async () => {
+  it('frees the key if the first request was rejected', async () => {
     const key = randomUUID();
     expect(await post(key, orderOf('alone', { amountCents: 1 }))).toMatchObject({ status: 422 });
     expect(await post(key)).toMatchObject({ status: 201 });
   });
 
-  it('makes one order however many requests carry it at once', async () => {
+  it('creates one order for many concurrent requests with the same key', async () => {
     const key = randomUUID();
     const before = await ordersIn();
     const answers = await Promise.all(Array.from({ length: 30 }, () => post(key)));
@@ -138,7 +138,7 @@ describe('the same Idempotency-Key', () => {
     }
   });
 
-  it('is still running while the request that has it is', async () => {
+  it('responds with 409 while another request holds the key', async () => {
     const key = randomUUID();
     await transaction(desk.db, async (tx) => {
       expect(await claimIdempotencyKey(tx, 'area-CRD01', key, new Date())).toEqual({ state: 'free' });
@@ -147,7 +147,7 @@ describe('the same Idempotency-Key', () => {
     expect(await post(key)).toMatchObject({ status: 201 });
   });
 
-  it('that is answered while a twin asks the partners is replayed, and leaves no second order', async () => {
+  it('replays the response of a duplicate request that finishes first, and creates no second order', async () => {
     const key = randomUUID();
     let first: string | undefined;
     const before = await ordersIn();
@@ -172,8 +172,8 @@ describe('the same Idempotency-Key', () => {
   });
 });
 
-describe('the insert of an order', () => {
-  it('says no where the key was answered an instant ago, too late for the look at it', async () => {
+describe('insertOrders', () => {
+  it('returns false if another request has just stored a response under the key', async () => {
     const key = randomUUID();
     const { body } = await post(key);
     const { rows } = await desk.db.query<{ pedido: OrderRequest; parametros: OrderTerms }>(
@@ -211,8 +211,8 @@ describe('the insert of an order', () => {
   });
 });
 
-describe('after 24 hours', () => {
-  it('a key is free: the same request is a new order', async () => {
+describe('idempotency key expiry', () => {
+  it('creates a new order for a key that has expired', async () => {
     const key = randomUUID();
     const first = await post(key);
     await desk.db.query(`UPDATE chaves_idempotencia SET expira_em = now() WHERE chave = $1`, [key]);
@@ -222,7 +222,7 @@ describe('after 24 hours', () => {
     expect(await post(key)).toMatchObject({ status: 422 });
   });
 
-  it('answers are removed by the retention run, and no others', async () => {
+  it('deletes only expired responses in the retention job', async () => {
     const [old, fresh] = [randomUUID(), randomUUID()];
     await Promise.all([post(old), post(fresh)]);
     const { rows } = await desk.db.query<{ hours: number }>(
@@ -243,16 +243,16 @@ describe('after 24 hours', () => {
   });
 });
 
-describe('an Idempotency-Key', () => {
+describe('Idempotency-Key validation', () => {
   it.each([
     ['empty', ''],
     ['with a space', 'a b'],
     ['longer than 255 characters', 'k'.repeat(256)],
-  ])('is refused where it is %s', async (_, key) => {
+  ])('rejects a key that is invalid: %s', async (_, key) => {
     expect(await post(key)).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
   });
 
-  it('may be left out: then each request is an order', async () => {
+  it('creates an order for each request without a key', async () => {
     const [one, other] = [await desk.place(request), await desk.place(request)];
     expect(one.orderKey).not.toBe(other.orderKey);
   });

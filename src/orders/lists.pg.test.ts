@@ -32,14 +32,14 @@ describe('the list of orders', () => {
   });
   afterAll(() => desk.close());
 
-  it('is newest first, and one order in it is as it is alone', async () => {
+  it('lists orders newest first, with their summaries', async () => {
     const page = await list('');
     expect(keysOf(page)).toEqual(placed.map(({ orderKey }) => orderKey).reverse());
     expect(page.next).toBeNull();
     expect(page.items[0]).toMatchObject({ areaId: 'CRD01', status: 'draft', verdict: null });
   });
 
-  it('is read page by page: each order once, also while new ones come in', async () => {
+  it('pages through each order exactly once while new orders arrive', async () => {
     const before = keysOf(await list(''));
     const seen: string[] = [];
     let cursor = '';
@@ -53,13 +53,13 @@ describe('the list of orders', () => {
     expect(seen).toEqual(before);
   });
 
-  it('ends where a page is just full', async () => {
+  it('returns no cursor if the last page is exactly full', async () => {
     const all = keysOf(await list('limit=200'));
     const page = await list(`limit=${all.length}`);
     expect(page.next).toBeNull();
   });
 
-  it('is filtered by status, area and time of creation: from is in, to is out', async () => {
+  it('filters by status, area and creation time, with an inclusive from and an exclusive to', async () => {
     const [first, second, third] = placed;
     await desk.call('POST', `/v1/orders/${second?.orderKey}/cancel`);
     expect(keysOf(await list('status=failed&areaId=CRD01'))).toEqual([second?.orderKey]);
@@ -71,7 +71,7 @@ describe('the list of orders', () => {
     expect(keysOf(await list(`from=${third?.createdAt}&to=${first?.createdAt}`))).toEqual([]);
   });
 
-  it('keeps its filters across pages', async () => {
+  it('applies the filters on every page', async () => {
     const from = placed[2]?.createdAt;
     const first = await list(`from=${from}&limit=1`);
     const rest = await list(`from=${from}&limit=200&cursor=${first.next}`);
@@ -79,7 +79,7 @@ describe('the list of orders', () => {
   });
 });
 
-describe('with 10,000 orders stored, an index answers', () => {
+describe('query plans with 10,000 orders', () => {
   const plans = { close: async () => {} };
   let explained: ReturnType<typeof explainedPool>;
   let keys: string[];
@@ -139,7 +139,7 @@ describe('with 10,000 orders stored, an index answers', () => {
     ['a client of several areas', ['A1', 'A2'], { status: 'completed' }],
     ['a span of time', ['A3'], { from: new Date(Date.UTC(2026, 0, 3)), to: new Date(Date.UTC(2026, 0, 4)) }],
     ['every area', ['*'], {}],
-  ])('the list of %s', async (_, areas, filter) => {
+  ])('uses an index to list orders: %s', async (_, areas, filter) => {
     const plan = await find(areas, filter);
     expect(plan).not.toContain('Seq Scan');
     expect(plan).toMatch(/Index (Only )?Scan|Bitmap Index Scan/);
@@ -151,18 +151,18 @@ describe('with 10,000 orders stored, an index answers', () => {
     ['a contract', { text: 'CT-2026' }],
     ['a rare reason', { failureReason: 'forbidden' }],
     ['what somebody created', { createdBy: 'somebody' }],
-  ])('the search for %s', async (_, filter) => {
+  ])('uses an index to search for %s', async (_, filter) => {
     for (const areas of [['A3'], ['*']])
       expect(await find(areas, filter)).not.toMatch(/Seq Scan on envelopes/);
   });
 
-  it('a later page of a list', async () => {
+  it('uses an index for a later page of a list', async () => {
     const plan = await find(['A3'], { after: keys[5_000] });
     expect(plan).not.toContain('Seq Scan');
   });
 
   it.each([[['Z1']], [['Z0', 'Z1']]])(
-    'the list of areas that have been quiet (%s), without going through the orders of others',
+    'lists quiet areas (%s) without scanning the orders of other areas',
     async (areas) => {
       for (const filter of [{}, { status: 'completed' } as const]) {
         const plan = await find(areas, filter);
@@ -172,7 +172,7 @@ describe('with 10,000 orders stored, an index answers', () => {
     },
   );
 
-  it('the messages of an area, without going through those of others', async () => {
+  it("reads an area's messages without scanning those of other areas", async () => {
     await explained.pool.query(
       `INSERT INTO mensagens (mensagem_id, area_id, envelope_id, tipo, corpo, data_criacao)
        SELECT 'msg_' || n, 'A' || (n % 20), 'ord_' || n, 't', '{}', now() FROM generate_series(1, 10000) n`,
@@ -188,7 +188,7 @@ describe('with 10,000 orders stored, an index answers', () => {
     expect(explained.plans().join('\n')).toContain('mensagens_em_ordem');
   });
 
-  it('one order', async () => {
+  it('uses an index to read one order', async () => {
     const plan = await planOf(() =>
       readOrder(explained.pool, keys[7] ?? '', ['A7'], async () => ({ text: '', people: {}, remedies: [] })),
     );
@@ -197,7 +197,7 @@ describe('with 10,000 orders stored, an index answers', () => {
 
   const jobs = { enqueue: async () => {}, enqueueAll: async () => {} };
 
-  it('which orders wait for a partner', async () => {
+  it('uses an index to find orders that wait for a partner', async () => {
     const deps = { db: explained.pool, jobs, clock: () => new Date(), log: silentLog() };
     let resumed = 0;
     const plan = await planOf(async () => {
@@ -208,7 +208,7 @@ describe('with 10,000 orders stored, an index answers', () => {
     expect(plan).toContain('envelopes_em_espera');
   });
 
-  it('which orders are past their time limit', async () => {
+  it('uses an index to find overdue orders', async () => {
     const seal = { keys: {} as never, store: { list: async function* () {} } as never };
     const plan = await planOf(async () => {
       const report = await runHousekeeping({

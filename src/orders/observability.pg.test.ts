@@ -83,7 +83,7 @@ const jsonLines = (log: readonly string[]): Line[] =>
   log.filter((line) => !line.startsWith('lastro: ')).map((line) => JSON.parse(line) as Line);
 
 describe('the logs', () => {
-  it('are JSON, line by line', () => {
+  it('writes each log line as JSON', () => {
     for (const { log } of [api, worker])
       for (const line of jsonLines(log))
         expect(line).toMatchObject({
@@ -94,7 +94,7 @@ describe('the logs', () => {
         });
   });
 
-  it('tell each order by its key, under the id of the request that made it, in API and worker', () => {
+  it("logs each order's key and originating request id in both the API and the worker", () => {
     for (const { orderKey, requestId } of answered) {
       expect(jsonLines(api.log)).toContainEqual(
         expect.objectContaining({ msg: 'request', orderKey, requestId }),
@@ -103,7 +103,7 @@ describe('the logs', () => {
     }
   });
 
-  it('hold no CPF, e-mail or phone of anybody', () => {
+  it('logs no CPF, e-mail address or phone number', () => {
     const text = [...api.log, ...worker.log].join('\n');
     expect(text.length).toBeGreaterThan(10_000);
     const people = [...demoCompanies().values()].flatMap((company) => company.people);
@@ -123,7 +123,7 @@ describe('the logs', () => {
     expect((text.match(/[\w.+-]+@[\w-]+\.\w+/g) ?? []).filter((found) => !found.includes('***'))).toEqual([]);
   });
 
-  it('hold no token', () => {
+  it('logs no tokens', () => {
     expect([...api.log, ...worker.log].join('\n')).not.toMatch(/eyJ[\w-]{10,}\.[\w-]+\.[\w-]+/);
   });
 });
@@ -131,7 +131,7 @@ describe('the logs', () => {
 describe('the traces', () => {
   const named = (pattern: RegExp) => collector.spans.filter(({ name }) => pattern.test(name));
 
-  it('have a span for requests, jobs and calls to partners', () => {
+  it('records spans for requests, jobs and partner calls', () => {
     expect(named(/^POST \/v1\/orders$/)[0]).toMatchObject({
       service: 'lastro-api',
       attributes: { 'http.route': '/v1/orders', 'http.request.method': 'POST' },
@@ -141,7 +141,7 @@ describe('the traces', () => {
       expect(named(new RegExp(`^partner\\.${partner}\\.`)).length).toBeGreaterThan(0);
   });
 
-  it('hang together: what a partner was asked for belongs to its request or job', () => {
+  it('nests each partner span under its request or job', () => {
     const ids = new Map(collector.spans.map((span) => [span.spanId, span]));
     const parentOf = (pattern: RegExp) =>
       named(pattern).map(({ parentSpanId }) => ids.get(parentSpanId ?? '')?.name);
@@ -151,21 +151,21 @@ describe('the traces', () => {
     expect(parentOf(/^partner\.parameters\./)).toContain('POST /v1/orders');
   });
 
-  it('hold no document of anybody', () => {
+  it('records no CPF in spans', () => {
     const text = JSON.stringify(collector.spans.map(({ name, attributes }) => [name, attributes]));
     expect(text.match(/(?<!\w)\d{11}(?!\w)/g) ?? []).toEqual([]);
   });
 });
 
 describe('the metrics', () => {
-  it('tell of requests, partners and jobs', () => {
+  it('exposes request and partner metrics', () => {
     expect(metrics).toMatch(
       /lastro_http_request_duration_seconds_count\{.*route="\/v1\/orders",status="201".*\} \d+/,
     );
     expect(metrics).toMatch(/lastro_partner_\w+\{.*partner="parameters"/);
   });
 
-  it('name routes by their pattern, so that keys do not become series', () => {
+  it('labels routes by pattern, so that order keys do not create series', () => {
     expect(metrics).toContain('route="/v1/orders/:orderKey"');
     expect(metrics).not.toMatch(/route="[^"]*ord_/);
   });

@@ -45,11 +45,11 @@ const spoil = (fault: FaultInput): Disposable & { end: () => void } => {
 const askedFor = (key: string) => desk.sandbox.calls.snapshot(demo(key).company.cnpj).company;
 
 // Must run first, because standards are cached for minutes once they have been read.
-describe("while an area's standards can't be read", () => {
+describe('unavailable area standards', () => {
   it.each([
     ['domains', 'CRD01'],
     ['parameters', 'CRD02'],
-  ] as const)('(%s down) an order is not taken: 503, try again', async (partner, areaId) => {
+  ] as const)('rejects an order with 503 and Retry-After while %s is down', async (partner, areaId) => {
     using _ = spoil({ partner, kind: 'outage' });
     const answer = await desk.call<{ type: string; detail: string }>('POST', '/v1/orders', {
       as: await desk.token(areaId, 'orders:write'),
@@ -64,8 +64,8 @@ describe("while an area's standards can't be read", () => {
   });
 });
 
-describe('while powers are down', () => {
-  it('orders wait for it, and finish by themselves once it is back', async () => {
+describe('an outage of the powers partner', () => {
+  it('keeps orders waiting, and decides them automatically once the partner recovers', async () => {
     using outage = spoil({ partner: 'powers', kind: 'outage' });
     const placed = await Promise.all(['joint', 'alone', 'half'].map((key) => desk.place(orderOf(key))));
     for (const { orderKey } of placed)
@@ -104,9 +104,9 @@ describe('while powers are down', () => {
 });
 
 // Each test uses a different company, so they can run concurrently.
-describe.concurrent('an answer that is none', () => {
+describe.concurrent('an invalid partner response', () => {
   // sandbox/faults.test.ts checks that every kind of fault is treated as a failure.
-  it('of powers leaves the order waiting, and never reads as "no quorum"', async () => {
+  it('keeps the order waiting after an invalid powers response, instead of reporting "no quorum"', async () => {
     using fault = spoil({ partner: 'powers', kind: 'html', company: demo('alone').company.cnpj });
     const { orderKey } = await desk.place(orderOf('alone'));
     expect(await desk.until(orderKey, isWaiting)).toMatchObject({
@@ -117,7 +117,7 @@ describe.concurrent('an answer that is none', () => {
     expect(await desk.until(orderKey, isDecided)).toMatchObject({ verdict: 'quorum' });
   });
 
-  it('of the registry leaves the order waiting, and powers are not asked again', async () => {
+  it('keeps the order waiting after an invalid registry response, without querying powers again', async () => {
     const company = demo('not_the_requester').company.cnpj;
     const asker = { requestedBy: demo('not_the_requester').cpf('aprova') };
     using fault = spoil({ partner: 'registry', kind: 'html', company });
@@ -130,7 +130,7 @@ describe.concurrent('an answer that is none', () => {
     expect(askedFor('not_the_requester')).toMatchObject({ powers: 1 });
   });
 
-  it('does not hold up an order that another party has already decided', async () => {
+  it('does not wait for a partner if another party already lacks a quorum', async () => {
     const company = demo('valid_mandate').company.cnpj;
     using _ = spoil({ partner: 'powers', kind: 'html', company });
     const order = await desk.decide(
@@ -139,7 +139,7 @@ describe.concurrent('an answer that is none', () => {
     expect(order).toMatchObject({ verdict: 'no_quorum', failureReason: 'no_representatives' });
   });
 
-  it('ends the order as undetermined at the time limit of its area, without a run of housekeeping', async () => {
+  it("fails the order as undetermined at the area's deadline, without a housekeeping run", async () => {
     const as = await desk.token('TST01', 'orders:read orders:write');
     const order = await desk.decide(orderOf('contradictory_answer', { areaId: 'TST01' }), { as });
     expect(order).toMatchObject({ failureReason: 'undetermined', verdict: 'undetermined' });
@@ -148,8 +148,8 @@ describe.concurrent('an answer that is none', () => {
   });
 });
 
-describe('while people is down', () => {
-  it('a person who would sign for themselves is neither taken for known nor for unknown', async () => {
+describe('an outage of the people partner', () => {
+  it('keeps the order of a natural person waiting until the people partner recovers', async () => {
     using outage = spoil({ partner: 'people', kind: 'outage' });
     const requester = { type: 'person', document: cpfOfPerson('somebody') };
     const { orderKey } = await desk.place(orderOf('alone', { requester }));
@@ -161,7 +161,7 @@ describe('while people is down', () => {
     expect(await desk.until(orderKey, isDecided)).toMatchObject({ verdict: 'quorum' });
   });
 
-  it('orders are decided, and their participants notified once each when it is back', async () => {
+  it("decides a company's order, and notifies each participant once after the partner recovers", async () => {
     using outage = spoil({ partner: 'people', kind: 'outage' });
     // Use a company whose contacts are not cached yet.
     const order = await desk.decide(orderOf('value_limit', { amountCents: 10_000_000 }));
@@ -192,7 +192,7 @@ describe('while people is down', () => {
   });
 });
 
-describe('the participants of an order with quorum', () => {
+describe('participant notifications', () => {
   const isAnybodyToBeTold = async (orderKey: string): Promise<boolean> => {
     const { rowCount } = await desk.db.query(
       `SELECT FROM pgboss.job WHERE name = 'notification' AND data->>'orderKey' = $1`,
@@ -201,7 +201,7 @@ describe('the participants of an order with quorum', () => {
     return rowCount !== 0;
   };
 
-  it('are notified once each: those who are in a combination, and no one else', async () => {
+  it('notifies each person in a valid combination once, and nobody else', async () => {
     const order = await desk.decide(orderOf('some_reserved'));
     const signers = order.parties[0]?.people.filter((person) => person.signer) ?? [];
     await eventually('the notifications', async () =>
@@ -212,7 +212,7 @@ describe('the participants of an order with quorum', () => {
     );
   });
 
-  it('are notified once where the answer of the partner is lost', async () => {
+  it("notifies a signer once even if the partner's response is lost", async () => {
     desk.sandbox.faults.add({ partner: 'notifications', kind: 'lost_answer', times: 2 });
     const { orderKey } = await desk.decide(orderOf('alone'));
     const [sent] = await eventually('a repeated request', async () => {
@@ -223,7 +223,7 @@ describe('the participants of an order with quorum', () => {
     expect(sent?.requests).toBe(3);
   });
 
-  it('are in the order with channel and time, and then with whether it arrived', async () => {
+  it("records each notification's channel, and later its delivery status", async () => {
     const parties = ['somebody', 'mail_returned'] as const;
     const [requester, guarantor] = parties.map((key) => ({ type: 'person', document: cpfOfPerson(key) }));
     const { orderKey } = await desk.decide(orderOf('alone', { requester, guarantors: [guarantor] }));
@@ -247,7 +247,7 @@ describe('the participants of an order with quorum', () => {
     expect(ids.map(statusOf)).toEqual(['delivered', 'returned']);
   });
 
-  it('are not notified where there is no quorum, but the area is, with the reason', async () => {
+  it('notifies the area with the failure reason, and no signers, if there is no quorum', async () => {
     const { orderKey } = await desk.decide(orderOf('half'));
     const told = await desk.until(orderKey, ({ notifications }) => notifications.length > 0);
     expect(told.notifications).toMatchObject([{ person: null, template: 'order_refused' }]);
@@ -261,7 +261,7 @@ describe('the participants of an order with quorum', () => {
     expect(await isAnybodyToBeTold(orderKey)).toBe(false);
   });
 
-  it('are not notified where the area wants none', async () => {
+  it('sends no notifications if the area has disabled them', async () => {
     const as = await desk.token('CTA01', 'orders:read orders:write');
     const { orderKey } = await desk.decide(
       { ...orderOf('alone', { areaId: 'CTA01', power: 'open_account' }), amountCents: null },

@@ -21,8 +21,8 @@ const used = async (): Promise<number> => {
   return Number(rows[0]?.cents) / 100;
 };
 
-describe('a limit over a month', () => {
-  it('is what is left of it: orders with quorum use it up, others do not', async () => {
+describe('a monthly limit', () => {
+  it('counts only orders with quorum against the limit', async () => {
     expect((await desk.decide(worth(60_000))).verdict).toBe('quorum');
     expect(await desk.decide(worth(40_001))).toMatchObject({
       verdict: 'no_quorum',
@@ -37,7 +37,7 @@ describe('a limit over a month', () => {
     expect((await desk.decide(worth(1))).verdict).toBe('no_quorum');
   });
 
-  it('is given back where the area says that the order was not signed', async () => {
+  it('releases the limit if the area reports that the order was not signed', async () => {
     await forgetUses();
     const { orderKey } = await desk.decide(worth(100_000));
     expect((await desk.decide(worth(1))).verdict).toBe('no_quorum');
@@ -57,7 +57,7 @@ describe('a limit over a month', () => {
     expect((await say((await desk.decide(worth(1))).orderKey)).status).toBe(409);
   });
 
-  it('begins anew with the month, as the calendar of São Paulo has it', async () => {
+  it('resets the limit at the start of the month in São Paulo', async () => {
     await forgetUses();
     await desk.decide(worth(100_000));
     await desk.db.query(
@@ -67,7 +67,7 @@ describe('a limit over a month', () => {
     expect((await desk.decide(worth(100_000))).verdict).toBe('quorum');
   });
 
-  it('is used up to the cent by many at once, and no further', async () => {
+  it('never exceeds the limit under concurrent orders', async () => {
     await forgetUses();
     const placed = await Promise.all(Array.from({ length: 10 }, () => desk.place(worth(18_000))));
     const ended = await Promise.all(placed.map(({ orderKey }) => desk.until(orderKey, isDecided)));

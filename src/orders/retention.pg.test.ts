@@ -33,8 +33,8 @@ const rowsOf = async (orderKey: string): Promise<number> => {
   return rows[0]?.n ?? 0;
 };
 
-describe('an order', () => {
-  it('stays whole for the legal term of the area, counted from the decision, and goes whole after it', async () => {
+describe('order retention', () => {
+  it("keeps an order for the area's retention period after its decision, then deletes it completely", async () => {
     const [within, past] = [await decidedBefore(3_649), await decidedBefore(3_651)];
     expect(await retention()).toMatchObject({ orders: 1 });
     expect(await rowsOf(within)).toBe(6);
@@ -42,7 +42,7 @@ describe('an order', () => {
     expect((await desk.call('GET', `/v1/orders/${past}`)).status).toBe(404);
   });
 
-  it('that was cancelled goes after the term of drafts; one that is open stays', async () => {
+  it('deletes a cancelled order after the draft retention period, and keeps an open one', async () => {
     const placed = await Promise.all([1, 2, 3].map(() => desk.place(orderOf('unread_rule'))));
     const [old, fresh, open] = placed.map(({ orderKey }) => orderKey);
     for (const { orderKey } of placed) await desk.until(orderKey, isWaiting);
@@ -62,7 +62,7 @@ describe('an order', () => {
     expect((await desk.order(open ?? '')).status).toBe('processing');
   });
 
-  it('of an area under a legal hold stays until the hold is lifted', async () => {
+  it('keeps an order under a legal hold until the hold is lifted', async () => {
     const past = await decidedBefore(3_651);
     await desk.db.query(
       `INSERT INTO archive_areas (area_id, hold_reason, hold_since, hold_by) VALUES ('CRD01', 'Processo 1', now(), 'x')`,
@@ -75,7 +75,7 @@ describe('an order', () => {
 });
 
 describe('messages', () => {
-  it('stay ninety days for those who pull late; what was not delivered stays until someone looked', async () => {
+  it('keeps messages for ninety days, and undelivered ones indefinitely', async () => {
     const keys = [await decidedBefore(1), await decidedBefore(1), await decidedBefore(1)];
     const [fresh, old, stuck] = keys;
     await desk.db.query(
@@ -96,7 +96,7 @@ describe('messages', () => {
     expect(rows.map(({ envelope_id }) => envelope_id)).toEqual([fresh, stuck].toSorted());
   });
 
-  it('are removed in as many batches as it takes', async () => {
+  it('deletes more expired messages than fit in one batch', async () => {
     await desk.db.query(
       `INSERT INTO mensagens (mensagem_id, area_id, envelope_id, tipo, corpo, data_criacao)
        SELECT 'old_' || n, 'CRD01', 'ord_x', 't', '{}', now() - interval '1 year' FROM generate_series(1, 2500) n`,

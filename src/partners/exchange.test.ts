@@ -49,15 +49,15 @@ const reasonOf = async (work: Promise<unknown>): Promise<string> => {
 const call = { requestId: 'req-7' };
 const domains = { plataformas: [], meios_assinatura: [], poderes: [] };
 
-describe('an answer with something odd in it', () => {
-  it('has no one as their own spouse or assistant: who it is is not known', async () => {
+describe('unusual partner responses', () => {
+  it('treats a person listed as their own spouse or assistant as having an unknown one', async () => {
     const person = { cpf: '1', nome: 'Ana', estado_civil: 'casada', conjuge: '1', assistentes: ['1'] };
     const partners = await against((_, response) => json(response, JSON.stringify({ pessoas: [person] })));
     const { value } = await partners.civilRecords(['1'], call);
     expect(value).toMatchObject([{ assistants: null, marriage: { married: true, spouse: null } }]);
   });
 
-  it('tells what became of a message beside one in a state that is new', async () => {
+  it('returns known delivery statuses even if another message has an unknown status', async () => {
     const em = '2026-11-22T12:00:00Z';
     const notificacoes = [
       { notificacao_id: 'n1', situacao: 'lida', em },
@@ -69,7 +69,7 @@ describe('an answer with something odd in it', () => {
 });
 
 describe('a request', () => {
-  it('carries the request id, the token and the idempotency key', async () => {
+  it('sends the request id, the token and the idempotency key', async () => {
     const seen: IncomingMessage['headers'][] = [];
     const partners = await against((request, response) => {
       seen.push(request.headers);
@@ -89,7 +89,7 @@ describe('a request', () => {
     ]);
   });
 
-  it('has no documents in its address', async () => {
+  it('keeps CPFs and CNPJs out of URLs', async () => {
     const urls: string[] = [];
     const partners = await against((request, response) => {
       urls.push(request.url ?? '');
@@ -104,8 +104,8 @@ describe('a request', () => {
   });
 });
 
-describe('an answer', () => {
-  it('is kept byte for byte, with its hash', async () => {
+describe('partner responses', () => {
+  it('keeps the response body byte for byte, with its hash', async () => {
     const body = `${JSON.stringify(domains)}\n \u00e7`.replace(' ç', '');
     const partners = await against((_, response) => json(response, body));
     const answer = await partners.domains(call);
@@ -136,7 +136,7 @@ describe('an answer', () => {
     ],
     ['another shape', (_, response) => json(response, '{"plataformas":{}}'), 'malformed'],
     ['a connection closed at once', (_, response) => response.socket?.destroy(), 'connection'],
-  ])('with %s is a failure', async (_, answer, reason) => {
+  ])('classifies the failure for a response with %s', async (_, answer, reason) => {
     const partners = await against(answer);
     expect(await reasonOf(partners.domains(call))).toBe(reason);
   });
@@ -145,7 +145,7 @@ describe('an answer', () => {
     ['U+0000', '\\u0000', 'malformed'],
     ['half a surrogate pair', '\\uD83D', 'malformed'],
     ['a whole one', '\\uD83D\\uDE00', 'an answer'],
-  ])('with %s in a name can be stored, or is a failure', async (_, escaped, expected) => {
+  ])('accepts a name only if it can be stored: %s', async (_, escaped, expected) => {
     const partners = await against((_, response) =>
       json(response, `{"pessoas":[{"cpf":"1","nome":"Ana ${escaped}","email":"","telefone":null}]}`),
     );
@@ -153,12 +153,12 @@ describe('an answer', () => {
     expect(reason.startsWith('not a failure') ? 'an answer' : reason).toBe(expected);
   });
 
-  it('about another area than the one asked for is a failure', async () => {
+  it('treats a 404 with an unexpected error code as a failure', async () => {
     const partners = await against((_, response) => json(response, '{"codigo":"OUTRA"}', 404));
     expect(await reasonOf(partners.parameters('CRD01', call))).toBe('rejected');
   });
 
-  it('names no personal data in its failure', async () => {
+  it('keeps personal data out of error messages', async () => {
     const partners = await against((_, response) =>
       json(response, '{"pessoas":[{"cpf":"52998224725","nome":7,"email":"ana@a.example"}]}'),
     );
@@ -167,7 +167,7 @@ describe('an answer', () => {
     expect(String(error)).not.toMatch(/52998224725|ana@a/);
   });
 
-  it('about people who were not asked for is cut down to those who were', async () => {
+  it('drops people who were not requested', async () => {
     const person = (cpf: string) => ({ cpf, nome: 'Ana', email: '', telefone: null });
     const partners = await against((_, response) =>
       json(response, JSON.stringify({ pessoas: [person('1'), person('2')] })),
@@ -179,7 +179,7 @@ describe('an answer', () => {
 });
 
 describe('a second address', () => {
-  it('is asked while the breaker of the first is open, and named by the answer', async () => {
+  it("uses the second address while the first one's breaker is open, and records it in the result", async () => {
     const asked: string[] = [];
     const serve = async (name: string, status: number): Promise<string> => {
       const server = createServer((request, response) => {

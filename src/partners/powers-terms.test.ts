@@ -23,7 +23,7 @@ describe('terms', () => {
     expect(inside('2025-12-31T23:59:59-03:00', term)).toBe(false);
   });
 
-  it('holds exactly on the local dates from the first to the last, both included', () => {
+  it('covers exactly the local dates from the first to the last, inclusive', () => {
     fc.assert(
       fc.property(
         dateArbitrary,
@@ -43,7 +43,7 @@ describe('terms', () => {
     );
   });
 
-  it('reads the dates that mean "always" as open', () => {
+  it('treats the sentinel dates 0001-01-01 and 9999-12-31 as open ends', () => {
     expect(validityOf('0001-01-01', '9999-12-31')).toEqual({ from: null, to: null });
     expect(validityOf(null, undefined)).toEqual({ from: null, to: null });
   });
@@ -68,7 +68,7 @@ describe('money', () => {
   });
 
   it.each(['', '-1', '1,00', '1.234', '1e3', ' 1', '1.', '.5', 'NaN', '99999999999999.99'])(
-    'refuses %j',
+    'rejects %j as an amount',
     (text) => expect(centsOf(text)).toBeUndefined(),
   );
 
@@ -80,20 +80,20 @@ describe('money', () => {
 });
 
 describe('reservations', () => {
-  it('over a period leave to the desk what was used', () => {
+  it('reads a period limit with usedCents null, for Lastro to compute', () => {
     const given = { tipo: 'limite_periodo', valor_maximo: '100000.00', periodo: 'mes', produtos: ['credit'] };
     const read = { kind: 'period_limit', maxCents: 10_000_000, usedCents: null, period: 'month' };
     expect(readReservation(given)).toEqual({ ...read, products: ['credit'] });
   });
 
-  it('keeps a limit inclusive, because the contract blocks what is more', () => {
+  it('keeps a value limit inclusive, because the contract blocks only higher amounts', () => {
     expect(readReservation({ tipo: 'limite_valor', valor_maximo: '100000.00' })).toEqual({
       kind: 'value_limit',
       maxCents: 10_000_000,
     });
   });
 
-  it('keeps the acts for which it exists', () => {
+  it('keeps the powers and channels that a reservation applies to', () => {
     expect(
       readReservation({ tipo: 'suspensao', poderes: ['sign'], canais: ['bankline'], produtos: [] }),
     ).toEqual({ kind: 'suspended', powers: ['sign'], channels: ['bankline'] });
@@ -112,13 +112,13 @@ describe('reservations', () => {
       'ressalva não reconhecida (validade)',
     ],
     [{}, 'ressalva não reconhecida (undefined)'],
-  ])('leaves to a person what it does not know for certain: %j', (given, text) => {
+  ])('turns an unrecognised reservation into one for review: %j', (given, text) => {
     expect(readReservation(given)).toEqual({ kind: 'other', text });
   });
 });
 
 describe('groups', () => {
-  it('say of a term that ends whether it goes on; of joined ones the last one says it', () => {
+  it("keeps a term's extension, taking that of the last term when terms are merged", () => {
     const membersOf = (
       ...membros: { desde: string; ate?: string; prorrogacao?: 'em_vigor' | 'a_confirmar' }[]
     ) => readGroup({ id: 'A', membros: membros.map((term) => ({ cpf: 'a', ...term })) }).members;
@@ -129,7 +129,7 @@ describe('groups', () => {
     expect(membersOf(first, { desde: '2022-06-01' })[0]).not.toHaveProperty('extension');
   });
 
-  it('joins terms that overlap, keeps those that do not', () => {
+  it('merges overlapping terms and keeps separate ones apart', () => {
     const cpf = '52998224725';
     const group = readGroup({
       id: 'A',
@@ -145,7 +145,7 @@ describe('groups', () => {
     ]);
   });
 
-  it('answers memberships that never overlap and cover the same days', () => {
+  it('returns memberships that never overlap and cover the same days as the input', () => {
     const term = fc.tuple(dateArbitrary, dateArbitrary).map((pair) => pair.toSorted());
     fc.assert(
       fc.property(fc.array(term, { minLength: 1, maxLength: 6 }), dateArbitrary, (terms, day) => {
@@ -185,7 +185,7 @@ const rule = {
 };
 
 describe('rules', () => {
-  it('reads one in the form of the contract', () => {
+  it("converts a rule to the quorum contract's form", () => {
     expect(readRule(rule, 'sign')).toEqual({
       id: 'R1',
       version: 3,
@@ -214,7 +214,7 @@ describe('rules', () => {
     });
   });
 
-  it('leaves to a person what it does not know for certain', () => {
+  it('gives unknown coverage to a rule that it cannot read with certainty', () => {
     const unread = { id: 'R1', version: 3, effect: 'permit', coverage: 'unknown', power: 'sign' };
     expect(readRule({ ...rule, firma_reconhecida: true }, 'sign')).toEqual(unread);
     expect(readRule({ ...rule, faixa: { de: '2.00', ate: '1.00' } }, 'sign')).toEqual(unread);
@@ -239,7 +239,7 @@ describe('rules', () => {
     });
   });
 
-  it('refuses one without id and version: it could not be named in a decision', () => {
+  it('rejects a rule without an id, because a decision could not refer to it', () => {
     expect(() => readRule({ ...rule, id: '' }, 'sign')).toThrow();
   });
 });

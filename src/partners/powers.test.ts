@@ -24,8 +24,8 @@ const answer = {
   regras: [rule],
 };
 
-describe('an answer of the powers service', () => {
-  it('names people by document until opaque ids take their place', () => {
+describe('a powers service response', () => {
+  it('identifies people by CPF until withPersonIds substitutes opaque ids', () => {
     const powers = readPowers(answer, asked);
     expect(powers.representatives.map(({ document }) => document)).toEqual(['1', '2']);
     const { groups, rules } = withPersonIds(powers, (document) => `p${document}`);
@@ -34,7 +34,7 @@ describe('an answer of the powers service', () => {
     expect(powers.groups[0]?.members[0]?.person).toBe('1');
   });
 
-  it('may have groups, rules and combinations whose own numbers read as documents', () => {
+  it('replaces group, rule and alternative ids that look like CPFs', () => {
     const cpf = '52998224725';
     const given = { id: cpf, members: [{ person: '1' }] };
     const alternatives = [{ id: cpf, requires: [{ group: cpf, min: 1 }] }];
@@ -59,24 +59,24 @@ describe('an answer of the powers service', () => {
         grupos: [{ id: 'A', membros: [{ cpf: '1', desde: '2026-02-01', ate: '2026-01-01' }, { cpf: '2' }] }],
       },
     ],
-  ])('is refused when it holds %s', (_, change) => {
+  ])('rejects a response with %s', (_, change) => {
     expect(() => readPowers({ ...answer, ...change }, asked)).toThrow();
   });
 
-  it('never mentions a document in what it complains of', () => {
+  it('keeps CPFs out of error messages', () => {
     const cpf = '52998224725';
     const stray = { ...answer, grupos: [{ id: 'A', membros: [{ cpf }] }] };
     expect(() => readPowers(stray, asked)).toThrow(/^(?!.*52998224725)/);
   });
 
-  it('says which sources the service could not reach', () => {
+  it('reports the sources that the service could not reach', () => {
     const powers = readPowers({ ...answer, grupos: [], fontes_indisponiveis: ['grupos'] }, asked);
     expect(powers.unavailable).toEqual(['groups']);
     expect(powers.groups).toEqual([{ id: 'A', members: [] }]);
   });
 });
 
-describe('an answer of the registry', () => {
+describe('a registry response', () => {
   const account = {
     agencia: '1',
     conta: '2',
@@ -100,7 +100,7 @@ describe('an answer of the registry', () => {
     expect(read('bloqueado', account)[0]).toMatchObject({ active: false, accountAccess: true });
   });
 
-  it('answers for whom it lacks, in the order asked', () => {
+  it('returns people missing from the registry as inactive, in input order', () => {
     expect(read('ativo', account)[1]).toEqual({ document: '2', active: false, accountAccess: false });
   });
 });

@@ -34,15 +34,15 @@ const long = { ttlMs: 60_000, graceMs: 60_000 };
 const brief = { ttlMs: 1, graceMs: 60_000 };
 const down = () => Promise.reject(new PartnerUnavailable('domains', 'connection', 'down'));
 
-describe('the cache of answers', () => {
-  it('keeps an answer, with when and from whom it came', async () => {
+describe('the response cache', () => {
+  it('caches a response with its partner and receive time', async () => {
     const { cache } = open();
     await cache.get(long, 'k', call, async () => answerOf({ a: 1 }));
     const kept = await cache.get(long, 'k', call, down);
     expect(kept).toEqual({ ...answerOf({ a: 1 }), fromCache: true });
   });
 
-  it('gives an expired answer where the partner fails, and says so', async () => {
+  it('serves a stale response if the partner fails, with a warning and a metric', async () => {
     const { cache, metrics, warnings } = open();
     await cache.get(brief, 'k', call, async () => answerOf(1));
     await delay(10);
@@ -53,7 +53,7 @@ describe('the cache of answers', () => {
     );
   });
 
-  it('gives an expired answer where the partner is slow, and lets the load go on behind it', async () => {
+  it('serves a stale response if the partner is slow, and refreshes it in the background', async () => {
     const { cache, metrics } = open();
     await cache.get(brief, 'k', call, async () => answerOf(1));
     await delay(10);
@@ -67,7 +67,7 @@ describe('the cache of answers', () => {
     await vi.waitFor(async () => expect((await cache.get(long, 'k', call, down)).value).toBe(2), 60_000);
   });
 
-  it('survives a slow load that fails behind an expired answer', async () => {
+  it('keeps serving a stale response after a background refresh fails', async () => {
     const { cache } = open();
     await cache.get(brief, 'k', call, async () => answerOf(1));
     await delay(10);
@@ -77,14 +77,14 @@ describe('the cache of answers', () => {
     expect((await cache.get(brief, 'k', call, down)).value).toBe(1);
   });
 
-  it('hands on the failure itself where it has nothing', async () => {
+  it('rethrows the original failure if nothing is cached', async () => {
     const { cache } = open();
     const failure = await cache.get(long, 'k', call, down).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(PartnerUnavailable);
     expect(failure).toMatchObject({ reason: 'connection' });
   });
 
-  it('loads once for all who ask meanwhile, and fails once for all', async () => {
+  it('shares one load, and its failure, between concurrent callers', async () => {
     const { cache } = open();
     let loads = 0;
     const load = async () => {
@@ -99,7 +99,7 @@ describe('the cache of answers', () => {
     expect(loads).toBe(1);
   });
 
-  it('lets one who gives up go, without taking the answer from the others', async () => {
+  it('lets one caller abort without affecting the others', async () => {
     const { cache } = open();
     const load = () => delay(30).then(() => answerOf(1));
     const impatient = cache.get(long, 'k', { ...call, signal: AbortSignal.timeout(5) }, load);
@@ -108,14 +108,14 @@ describe('the cache of answers', () => {
     expect((await patient).value).toBe(1);
   });
 
-  it('does not keep what a rule leaves out', async () => {
+  it('does not cache values that the rule excludes', async () => {
     const { cache } = open();
     const rule = { ...long, keeps: (value: unknown) => value !== null };
     expect((await cache.get(rule, 'k', call, async () => answerOf(null))).value).toBeNull();
     expect((await cache.get(rule, 'k', call, async () => answerOf('there'))).value).toBe('there');
   });
 
-  it('outlives a failed load whose only caller had gone before it began', async () => {
+  it('handles a failed load whose only caller had already aborted', async () => {
     const { cache } = open();
     const signal = AbortSignal.abort(new Error('left'));
     await expect(cache.get(long, 'k', { ...call, signal }, () => delay(5).then(down))).rejects.toThrow(
@@ -125,7 +125,7 @@ describe('the cache of answers', () => {
     await delay(50);
   });
 
-  it('neither gives nor keeps what is read again from evidence', async () => {
+  it('bypasses the cache when replaying evidence', async () => {
     const { cache } = open();
     const recorded = { raw: '', sha256: '', receivedAt: '' };
     await cache.get(long, 'k', { ...call, recorded }, async () => answerOf('old'));
@@ -167,8 +167,8 @@ const startRedis = async (): Promise<{ url: string; stored: Map<string, string> 
   return { url: `redis://127.0.0.1:${typeof address === 'object' ? address?.port : 0}`, stored };
 };
 
-describe('with Redis', () => {
-  it('another process finds the answer', async () => {
+describe('the response cache with Redis', () => {
+  it('shares a cached response with another process', async () => {
     const { url, stored } = await startRedis();
     const { cache: one } = open(url);
     await one.get(long, 'k', call, async () => answerOf(1));
@@ -177,7 +177,7 @@ describe('with Redis', () => {
     expect(await other.get(long, 'k', call, down)).toMatchObject({ value: 1, fromCache: true });
   });
 
-  it('personal data stays out of it', async () => {
+  it('keeps personal data out of Redis', async () => {
     const { url, stored } = await startRedis();
     const { cache } = open(url);
     const rule = { ...long, personal: true };
@@ -187,7 +187,7 @@ describe('with Redis', () => {
     expect([...stored.keys()]).toEqual([expect.stringMatching(/open$/)]);
   });
 
-  it('that is away, the cache is only colder', async () => {
+  it('falls back to memory if Redis is unavailable', async () => {
     const { cache, warnings } = open('redis://127.0.0.1:1');
     await cache.get(long, 'k', call, async () => answerOf(1));
     expect(await cache.get(long, 'k', call, down)).toMatchObject({ value: 1, fromCache: true });

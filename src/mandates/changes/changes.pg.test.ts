@@ -69,7 +69,7 @@ const search = async (q: string, as = author) =>
   ).body;
 
 describe('a change over HTTP', () => {
-  it('shows who gains and loses, and takes effect only when a second person approves', async () => {
+  it('shows who gains and loses signing power, and applies a change only when a second person approves', async () => {
     const cnpj = await stored(1);
     const { body: document } = await desk.upload<{ sha256: string }>(
       `/v1/mandates/companies/${cnpj}/documents?name=ata.pdf`,
@@ -128,7 +128,7 @@ describe('a change over HTTP', () => {
     expect(preview?.findings.map(({ code }) => code)).toContain('empty_group');
   });
 
-  it('is analysed in a thread for a large company', async () => {
+  it('analyses a change to a large company in a thread', async () => {
     const people = Array.from({ length: 30 }, (_, n) => person(100 + n, `Pessoa ${n}`));
     const cnpj = await stored(3, { people });
     expect((await page(cnpj)).body.signing.map(({ total }) => total)).toEqual([30, 435, 435]);
@@ -137,7 +137,7 @@ describe('a change over HTTP', () => {
     ).toEqual(['Pessoa 0']);
   });
 
-  it('cannot overwrite a later version, and can be withdrawn', async () => {
+  it('rejects a change based on an outdated version, and lets its author withdraw it', async () => {
     const cnpj = await stored(4);
     const { body: change } = await propose({ companies: [company(4, { name: 'Nova' })] });
     await stored(4, { people: [ana] });
@@ -149,7 +149,7 @@ describe('a change over HTTP', () => {
     expect((await reject(await desk.own('mandates:read'))).body).toMatchObject({ status: 'rejected' });
   });
 
-  it("is checked like a file, and stays within the caller's areas", async () => {
+  it("validates a change like a file, and limits it to the caller's areas", async () => {
     const bad = company(5, { people: [{ ...ana, cpf: '1' }], documents: ['../key.pem'] });
     expect((await propose({ companies: [bad] })).body.violations).toMatchObject([
       { pointer: '/records/companies/0/people/0/cpf' },
@@ -165,7 +165,7 @@ describe('a change over HTTP', () => {
 });
 
 describe("a company's page", () => {
-  it('says who signs what, and what lapses in the next 90 days', async () => {
+  it('shows who can sign what, and what expires in the next 90 days', async () => {
     const people = [
       ana,
       { ...bia, until: inDays(30) },
@@ -191,7 +191,7 @@ describe("a company's page", () => {
     );
   });
 
-  it('shows any past day', async () => {
+  it('shows the mandate as of a past day', async () => {
     const cnpj = await stored(11);
     await desk.db.query(
       `UPDATE versoes_mandato SET vigente_desde = now() - interval '10 days' WHERE chave = $1`,
@@ -205,7 +205,7 @@ describe("a company's page", () => {
     expect((await page(cnpj, `?day=${inDays(-20)}`)).status).toBe(404);
   });
 
-  it('is found by company, CNPJ, name and CPF', async () => {
+  it('finds a company by its name or CNPJ, and a person by name or CPF', async () => {
     const cnpj = await stored(12, { name: 'Padaria São João S.A.', people: [person(12, "Zuleide d'Ávila")] });
     expect((await search('sao padar')).companies).toMatchObject([{ cnpj }]);
     expect((await search(`${cnpj.slice(0, 2)}.${cnpj.slice(2, 8)}`)).companies).toMatchObject([{ cnpj }]);
@@ -214,7 +214,7 @@ describe("a company's page", () => {
     expect(await search("x':* | '")).toEqual({ companies: [], people: [] });
   });
 
-  it("lets the company's representative see it and send a document, and nothing else", async () => {
+  it("lets a company's representative only view its page and upload documents", async () => {
     const cnpj = await stored(13);
     const { token } = await mintToken({
       issuer: desk.sandbox.issuer,
@@ -289,7 +289,7 @@ describe('a spreadsheet of representatives', () => {
     expect((await page(cnpj)).body.record.people).toHaveLength(2);
   });
 
-  it('gives records to propose, or the line of each error', async () => {
+  it('converts a spreadsheet to records to propose, or reports the line of each error', async () => {
     const cnpj = await stored(21);
     const read = (...rows: string[]) =>
       desk.upload<{ records: object; basedOn: object; errors: object[] }>(
@@ -306,7 +306,7 @@ describe('a spreadsheet of representatives', () => {
     ]);
   });
 
-  it('takes the same options in the command and in the route', async () => {
+  it('accepts the same spreadsheet options in the CLI and the HTTP route', async () => {
     const cnpj = await stored(22);
     const bytes = Buffer.from(`CNPJ;CPF;Nome;Cargo;Teto;Obs\n${cnpj};${caio.cpf};Caio Sales;diretor;100;x`);
     const read = async (query: string) =>
@@ -357,7 +357,7 @@ describe('erasure and retention', () => {
     return (await desk.db.query(`SELECT (${counts.join(' + ')})::int AS n`, [text])).rows[0].n;
   };
 
-  it('keeps a person in office, and otherwise leaves no trace of them', async () => {
+  it('keeps a person who is in office, and otherwise erases every trace of them', async () => {
     const gone = person(30, 'Dora Única', 'diretor', { email: 'dora@example.com' });
     await desk.apply({
       companies: [company(30, { people: [ana, gone] })],

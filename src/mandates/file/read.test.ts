@@ -21,14 +21,14 @@ describe.each([
   ['YAML without indentation, with CRLF', stringify(file, { indentSeq: false }).replaceAll('\n', '\r\n')],
   ['JSON', JSON.stringify(file, null, 1)],
   ['JSON on one line', JSON.stringify(file)],
-])('a large file in %s', (_, text) => {
-  it('is cut into small parts', async () => {
+])('a large mandates file in %s', (_, text) => {
+  it('splits a large file into small parts', async () => {
     expect(text.length).toBeGreaterThan(wholeFileChars);
     const parts = await Array.fromAsync(partsOf('file', chunked(text)));
     expect(Math.max(...parts.map((part) => part.text.length))).toBeLessThan(64 * 1024);
   });
 
-  it('gives every entry, with the lines of the whole file', async () => {
+  it('yields every entry with its line number in the whole file', async () => {
     const entries = await Array.fromAsync(readEntries('file', chunked(Buffer.from(text))));
     expect(entries.map((one) => ('value' in one ? one.value : one))).toEqual(Object.values(file).flat());
     const lines = text.split('\n');
@@ -49,7 +49,7 @@ it('reads UTF-16 and Windows-1252', async () => {
     ]);
 });
 
-it('refuses a large JSON file that is cut short', async () => {
+it('reports an error for a truncated large JSON file', async () => {
   const entries = await Array.fromAsync(
     readEntries('file', chunked(Buffer.from(JSON.stringify(file).slice(0, -2)))),
   );

@@ -25,7 +25,7 @@ const inputsOf = async ({ orderKey }: OrderView): Promise<QuorumInput[]> => {
 };
 
 describe('the people of an order', () => {
-  it('stay representatives when a reservation holds them back, but are not enabled', async () => {
+  it('keeps a person blocked by a reservation as a representative, but not enabled', async () => {
     const order = await desk.decide(orderOf('some_reserved'));
     const { cpf } = demo('some_reserved');
     const people = new Map(order.parties[0]?.people.map((person) => [person.document, person]));
@@ -49,7 +49,7 @@ describe('the people of an order', () => {
     ]);
   });
 
-  it('without access are disabled, and are not taken for reserved', async () => {
+  it('marks a person without channel access as disabled but not reserved', async () => {
     const order = await desk.decide(orderOf('majority'));
     const readOnly = order.parties[0]?.people.find(
       ({ document }) => document === demo('majority').cpf('cinco'),
@@ -61,7 +61,7 @@ describe('the people of an order', () => {
     });
   });
 
-  it('all reach the engine, with what is known of each: it counts registered members', async () => {
+  it('passes every representative to the engine, because it counts registered members', async () => {
     const order = await desk.decide(orderOf('majority'));
     const [input] = await inputsOf(order);
     expect(input?.people).toHaveLength(5);
@@ -72,7 +72,7 @@ describe('the people of an order', () => {
     expect(input?.groups[0]?.members).toHaveLength(5);
   });
 
-  it('are named to the engine by ids that are the same in every order and no documents', async () => {
+  it('identifies people to the engine by stable opaque ids, never by CPF or CNPJ', async () => {
     const [one, other] = [await desk.decide(orderOf('alone')), await desk.decide(orderOf('alone'))];
     expect(one.parties[0]?.people[0]?.id).toBe(other.parties[0]?.people[0]?.id);
     expect(one.parties[0]?.people[0]?.id).toMatch(/^pes_[0-9a-f]{20}$/);
@@ -81,7 +81,7 @@ describe('the people of an order', () => {
     expect(texts).not.toContain(demo('alone').company.cnpj);
   });
 
-  it('have name and contacts, shown masked', async () => {
+  it("returns each person's name and masked contact details", async () => {
     const order = await desk.decide(orderOf('alone'));
     expect(order.parties[0]?.people[0]).toMatchObject({
       name: 'Otávio Lacerda',
@@ -91,8 +91,8 @@ describe('the people of an order', () => {
   });
 });
 
-describe('every party', () => {
-  it('is decided on its own, and all must have quorum', async () => {
+describe('the parties of an order', () => {
+  it('decides each party separately, and requires a quorum for all of them', async () => {
     const company = (key: string) => ({ type: 'company', document: demo(key).company.cnpj });
     const order = await desk.decide(
       orderOf('joint', { guarantors: [company('alone'), company('second_group_empty')] }),
@@ -106,7 +106,7 @@ describe('every party', () => {
     expect(order.certificate).toBe(order.parties[2]?.certificate);
   });
 
-  it('is explained in Portuguese, or in English where that is wanted more', async () => {
+  it('explains a decision in Portuguese, or in English if Accept-Language prefers it', async () => {
     const { orderKey } = await desk.decide(orderOf('alone'));
     const explained = async (language: string): Promise<string | undefined> => {
       const { body } = await desk.call('GET', `/v1/orders/${orderKey}`, {
@@ -128,7 +128,7 @@ describe('every party', () => {
 });
 
 describe('the evidence', () => {
-  it('keeps each answer as it was received, with its hash, and the certificate names it', async () => {
+  it('stores each partner response as received, and lists its hash in the certificate', async () => {
     const order = await desk.decide(orderOf('joint', { guarantors: [orderOf('alone').requester] }));
     const { rows } = await desk.db.query<{ parceiro: string; corpo: string; hash_sha256: string }>(
       'SELECT parceiro, corpo, hash_sha256 FROM evidencias WHERE envelope_id = $1',
@@ -152,7 +152,7 @@ describe('the evidence', () => {
     for (const { hash_sha256 } of rows) expect(named).toContain(`sha256:${hash_sha256}`);
   });
 
-  it('holds the powers answer with the reservations in the words of the partner', async () => {
+  it("stores the powers response with its reservations in the partner's own format", async () => {
     const order = await desk.decide(orderOf('suspended'));
     const { rows } = await desk.db.query<{ corpo: string }>(
       `SELECT corpo FROM evidencias WHERE envelope_id = $1 AND parceiro = 'powers'`,
@@ -166,7 +166,7 @@ describe('the evidence', () => {
 });
 
 describe('the certificates', () => {
-  it('verify with the published keys, say what was decided and carry no document', async () => {
+  it('issues certificates that verify with the published keys, state the verdict and contain no CPF or CNPJ', async () => {
     const order = await desk.decide(orderOf('joint', { guarantors: [orderOf('half').requester] }));
     const { body: jwks } = await desk.call<Parameters<typeof verifyCertificate>[0]['jwks']>(
       'GET',
@@ -190,7 +190,7 @@ describe('the certificates', () => {
 });
 
 describe('the timeline', () => {
-  it('tells what happened, when and through whom', async () => {
+  it('records each event with its time and author', async () => {
     const order = await desk.decide(orderOf('no_operators'));
     expect(order.timeline).toEqual([
       { type: 'order_created', at: order.createdAt, by: 'area-CRD01', name: null, detail: {} },
@@ -215,7 +215,7 @@ describe('the result message', () => {
       return body.messages.find((message) => message.orderKey === orderKey);
     });
 
-  it('says verdict, reasons, parties and people, with the certificate', async () => {
+  it('includes the verdict, reasons, parties, people and certificate in the message', async () => {
     const order = await desk.decide(orderOf('some_reserved', { contractId: 'CT-1' }));
     const party = order.parties[0];
     expect(await messageOf(order.orderKey)).toEqual({
@@ -258,7 +258,7 @@ describe('the result message', () => {
     });
   });
 
-  it("has each party's certificate where there are several", async () => {
+  it("includes each party's certificate if there are several parties", async () => {
     const guarantor = { type: 'company', document: demo('alone').company.cnpj };
     const order = await desk.decide(orderOf('joint', { guarantors: [guarantor] }));
     const message = (await messageOf(order.orderKey)) as { parties: { certificate: string }[] };
@@ -267,7 +267,7 @@ describe('the result message', () => {
     );
   });
 
-  it('of an order without quorum carries the reason why it failed', async () => {
+  it('includes the failure reason of an order without quorum', async () => {
     const order = await desk.decide(orderOf('forbidden'));
     expect(await messageOf(order.orderKey)).toMatchObject({
       verdict: 'no_quorum',
@@ -279,7 +279,7 @@ describe('the result message', () => {
     });
   });
 
-  it('is one for each order, whatever jobs run twice', async () => {
+  it('writes one message per order even if its job runs several times', async () => {
     const { orderKey } = await desk.place(orderOf('alone'));
     const twins = Array.from({ length: 5 }, () => ({ orderKey, requestId: 'req_twin', attempt: 0 }));
     await transaction(desk.db, async (tx) => {

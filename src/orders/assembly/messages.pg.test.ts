@@ -59,7 +59,7 @@ const pulled = async (orderKey: string): Promise<{ id: string; type: string } | 
 
 // Deliveries are polled periodically, so these tests run concurrently to share the wait.
 describe.concurrent('the result of an order', () => {
-  it('is the same message to readers, webhook and SQS', async () => {
+  it('delivers the same message through the API, the webhook and SQS', async () => {
     const order = await desk.decide(orderOf('alone', { callbackUrl: hookOf('same') }));
     const [call] = await receivedBy('same', 1);
     const message = await eventually('the message', () => pulled(order.orderKey));
@@ -73,7 +73,7 @@ describe.concurrent('the result of an order', () => {
     });
   });
 
-  it('is signed with the key of the desk, under the id of the message', async () => {
+  it('signs the webhook with the configured secret and the message id', async () => {
     await desk.decide(orderOf('half', { callbackUrl: hookOf('signed') }));
     const [call] = await receivedBy('signed', 1);
     const headers = call?.headers as Record<string, string>;
@@ -82,7 +82,7 @@ describe.concurrent('the result of an order', () => {
     expect(message).toMatchObject({ verdict: 'no_quorum', failureReason: 'no_grouping' });
   });
 
-  it('is sent again, with the same id and bytes, where the receiver fails', async () => {
+  it('retries a failed webhook with the same id and body', async () => {
     const order = await desk.decide(
       orderOf('alone', { callbackUrl: hookOf('failing', '?status=500&times=1') }),
     );
@@ -108,7 +108,7 @@ describe.concurrent('the result of an order', () => {
     expect(delivered).toEqual({ status_entrega: 'entregue', tentativas: 2 });
   });
 
-  it('is given up where the receiver is gone: the job is dead, with the reason', async () => {
+  it('dead-letters a webhook whose receiver responds with 410, and records the reason', async () => {
     const order = await desk.decide(orderOf('alone', { callbackUrl: hookOf('gone', '?status=410&times=9') }));
     const dead = await eventually('the dead job', async () =>
       (await desk.parts.jobs.dead(10)).find(({ queue }) => queue === 'delivery'),
@@ -122,7 +122,7 @@ describe.concurrent('the result of an order', () => {
     expect(rows).toEqual([{ status_entrega: 'morta', ultimo_erro: expect.stringContaining('410') }]);
   });
 
-  it('also of a cancelled order', async () => {
+  it('sends a webhook for a cancelled order', async () => {
     const { orderKey } = await desk.place(orderOf('unread_rule', { callbackUrl: hookOf('cancelled') }));
     await desk.call('POST', `/v1/orders/${orderKey}/cancel`);
     const [call] = await receivedBy('cancelled', 1);
@@ -130,7 +130,7 @@ describe.concurrent('the result of an order', () => {
   });
 });
 
-describe('a callback address that no webhook would go to', () => {
+describe('a disallowed callback URL', () => {
   const place = (callbackUrl: string) =>
     placeOrder(
       { ...desk.parts.orders, callbackProblem: (url) => callbackProblem(url, { allowPrivate: false }) },
@@ -153,7 +153,7 @@ describe('a callback address that no webhook would go to', () => {
     'https://10.0.0.1/',
     'https://[::ffff:127.0.0.1]/',
     'https://u:p@example.com/',
-  ])('is refused with the order: %s', async (callbackUrl) => {
+  ])('rejects an order with the callback URL %s', async (callbackUrl) => {
     await expect(place(callbackUrl)).rejects.toMatchObject({
       type: 'validation-failed',
       violations: [{ pointer: '/callbackUrl', message: expect.stringContaining('expected') }],

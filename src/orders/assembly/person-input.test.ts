@@ -70,7 +70,7 @@ const decided = ({ person, others, isKnown, role, guarantee }: Scenario) => {
 const isOver = (instant: string | undefined): boolean => instant !== undefined && new Date(instant) <= at;
 
 describe('a person who signs for themselves', () => {
-  it('is known, alive, of age or assisted, and has capacity; else there is no quorum', () => {
+  it('gives a quorum only to a person who is known, alive, capable, and of age or assisted', () => {
     fc.assert(
       fc.property(scenario, (given) => {
         const { verdict, coalitions } = decided(given);
@@ -88,7 +88,7 @@ describe('a person who signs for themselves', () => {
     );
   });
 
-  it('needs a living spouse for a fiança as guarantor, unless property is separate by pact; never for an aval', () => {
+  it("requires a living spouse for a guarantor's fiança unless property is separate, and never for an aval", () => {
     fc.assert(
       fc.property(scenario, (given) => {
         const { verdict, coalitions } = decided(given);
@@ -105,7 +105,7 @@ describe('a person who signs for themselves', () => {
     );
   });
 
-  it('is undetermined, never refused, where all that stands in the way is not known', () => {
+  it('returns undetermined instead of no quorum if the only obstacle is missing data', () => {
     fc.assert(
       fc.property(scenario, (given) => {
         const { person } = given;

@@ -57,11 +57,11 @@ it.each([
   [true, 'quorum'],
   [null, 'quorum'],
   [false, 'undetermined'],
-])('a representative who is the only one and alive (%s): %s', (alive, verdict) => {
+])('decides a sole representative with alive=%s as %s', (alive, verdict) => {
   expect(verdictOf(inputOf([contactOf(alive)]))).toBe(verdict);
 });
 
-it('a death that a reviewer has confirmed holds where the people system does not answer in time', () => {
+it('applies a death confirmed by a reviewer if the people system does not respond in time', () => {
   const [reservation] = inputOf([contactOf(false)]).people[0]?.reservations ?? [];
   const about = createHash('sha256').update(canonicalJson(reservation)).digest('hex');
   const settled = { kind: 'reservation', party: 0, person: 'self', reservation: 0, about } as const;

@@ -84,8 +84,8 @@ type Companies = { cnpj: string }[];
 /** Runs the engine in the current thread. */
 const decisions = { decide: async (_: string, input: QuorumInput) => decideInput(input) };
 
-describe('who is asked to sign', () => {
-  it('is everybody who is in a combination and nobody else, in every company of the sandbox', async () => {
+describe('signer selection', () => {
+  it('asks exactly the people in valid combinations to sign, for every sandbox company', async () => {
     const companies = (await (await fetch(`${sandbox.url}/sandbox/companies`)).json()) as Companies;
     expect(companies.length).toBeGreaterThan(50);
     let withOthers = 0;
@@ -123,13 +123,13 @@ describe('who is asked to sign', () => {
   const asked = (input: QuorumInput, chosen: string[] | null) =>
     signersOf(async (other) => ({ output: decide(other) }), input, decide(input), chosen && new Set(chosen));
 
-  it('is everybody also where there are more combinations than a decision lists', async () => {
+  it('asks all signers even if there are more combinations than a decision lists', async () => {
     const input = threeOf(20);
     expect(decide(input).coalitions.total).toBe(1_140);
     expect((await asked(input, null)).size).toBe(20);
   });
 
-  it('is only the chosen, where they are enough, and nobody where they are not', async () => {
+  it('asks only the chosen signers if they are enough, and nobody otherwise', async () => {
     const chosen = ['p17', 'p18', 'p19'];
     expect([...(await asked(threeOf(20), chosen))]).toEqual(chosen);
     expect((await asked(threeOf(20), chosen.slice(1))).size).toBe(0);

@@ -77,7 +77,7 @@ const reissued = async (
   return (await openDocumentSigning({ ...desk.parts.config, LASTRO_HOME: home })).sign(pages, at);
 };
 
-describe('with only the public keys', () => {
+describe('offline verification with only the public keys', () => {
   it("an order's PDF verifies, for every party", async () => {
     const { code, out } = await verifyElsewhere('order.pdf', pdf);
     expect(out).toContain(
@@ -130,7 +130,7 @@ describe('with only the public keys', () => {
   });
 });
 
-it('binds a review, and names its reservation, reviewer and document', async () => {
+it('binds a review into the certificate, and names its reservation, reviewer and document in the PDF', async () => {
   const { orderKey, parties } = await desk.until(
     (await desk.place(orderOf('other_reservation'))).orderKey,
     isWaiting,
@@ -174,7 +174,7 @@ it('binds a review, and names its reservation, reviewer and document', async () 
 });
 
 describe.skipIf(!hasPoppler)('poppler (skipped without poppler-utils)', () => {
-  it('finds one page, then the annex', () => {
+  it('extracts the summary from the first page and the annex from the second', () => {
     const [first, second] = pagesOf(pdf);
     for (const text of [
       'Contratar operação de crédito',
@@ -214,7 +214,7 @@ describe('the public check', () => {
     );
   });
 
-  it('and the PDF say that a superseded or withdrawn order may not be signed', async () => {
+  it('shows in the public check and the PDF that a superseded or withdrawn order cannot be signed', async () => {
     const first = await desk.decide(orderOf('alone'));
     const { body: second } = await desk.call('POST', `/v1/orders/${first.orderKey}/revalidate`);
     expect((await check(first)).body).toMatchObject({ superseded: true, signable: false });
@@ -228,14 +228,14 @@ describe('the public check', () => {
     expect(pages.join(' ')).not.toMatch(/pode ser assinad|Quem assina:/);
   });
 
-  it('refuses another code, and the code of another order', async () => {
+  it("returns 404 for a wrong code or another order's code", async () => {
     const code = codeOf(order.certificate ?? '').replace(/.$/, (last) => (last === '0' ? '1' : '0'));
     expect((await check(order, undefined, code)).status).toBe(404);
     expect((await check({ ...order, orderKey: 'ord_00000000000000000000000000' })).status).toBe(404);
   });
 });
 
-it('there is no document of an undecided order, or for another area', async () => {
+it('returns no document for an undecided order or to another area', async () => {
   const { orderKey } = await desk.until((await desk.place(orderOf('unread_rule'))).orderKey, isWaiting);
   expect((await desk.call('GET', `/v1/orders/${orderKey}/document`)).status).toBe(409);
   const as = await desk.token('CRD02', 'orders:read');

@@ -27,7 +27,7 @@ const rows = (order: OrderView, party = 0): string[] =>
     ({ name, standing, notes }) => `${name}: ${standing}, ${notes.join('; ')}`,
   ) ?? [];
 
-describe('what people read', () => {
+describe('order presentation', () => {
   it('names the parents of a minor, and a curator', async () => {
     const minor = await ofCase('person of 16 with both parents');
     expect(minor.presentation.headline).toBe('Clara Prado assina assistida por Regina Prado e Sérgio Prado');
@@ -87,7 +87,7 @@ describe('what people read', () => {
     expect(parties[0]?.explanation).toMatch(/^NÃO HÁ QUÓRUM/);
   });
 
-  it('is the same in a simulation', async () => {
+  it('presents a simulation the same way as an order', async () => {
     const { body } = await desk.call('POST', '/v1/orders/simulate', { body: orderOf('joint') });
     const order = await desk.decide(orderOf('joint'));
     expect(body.parties[0]?.presentation).toEqual(order.parties[0]?.presentation);
@@ -142,12 +142,17 @@ const checkRenderers = async (order: OrderView, request: object, withPdf: boolea
   if (withPdf && hasPoppler && order.certificate) await checkPdf(order, expected);
 };
 
-describe("the signers that presentation, PDF and notifications name are exactly the decision's combinations", () => {
-  it.each(cases.map((one, index) => ({ ...one, index })))('$name', async ({ request, index }) => {
-    await checkRenderers(await desk.decide(request), request, isLong || index % 6 === 0);
-  });
+describe('signers in the presentation, PDF and notifications', () => {
+  it.each(cases.map((one, index) => ({ ...one, index })))(
+    "names exactly the decision's combinations: $name",
+    async ({ request, index }) => {
+      await checkRenderers(await desk.decide(request), request, isLong || index % 6 === 0);
+    },
+  );
 
-  it('for random cases of version 2', { timeout: 900_000 }, async () => {
+  it("names exactly the decision's combinations for random version 2 cases", {
+    timeout: 900_000,
+  }, async () => {
     const random = newRandom(30);
     let withQuorum = 0;
     while (withQuorum < (isLong ? 60 : 6)) {

@@ -14,7 +14,7 @@ const standards = async (area: string, as: string) =>
   desk.call<AreaStandards & { type: string }>('GET', `/v1/areas/${area}/standards`, { as });
 
 describe('the areas of a token', () => {
-  it('are named once the desk knows them', async () => {
+  it("lists a token's area with its name once an order has used it", async () => {
     const as = await desk.token('CRD02', 'orders:read orders:write');
     expect((await desk.call<Areas>('GET', '/v1/areas', { as })).body).toEqual({
       items: [{ areaId: 'CRD02', name: null }],
@@ -26,7 +26,7 @@ describe('the areas of a token', () => {
     ]);
   });
 
-  it('are all where the token says so, of which those are listed that were used', async () => {
+  it('lists the areas used so far for a token that allows all areas', async () => {
     const as = await desk.token('*', 'orders:read');
     const { body } = await desk.call<Areas>('GET', '/v1/areas', { as });
     expect(body).toMatchObject({ all: true });
@@ -35,7 +35,7 @@ describe('the areas of a token', () => {
 });
 
 describe("an area's standards", () => {
-  it('have the names of the domains, and only what the area allows', async () => {
+  it('returns only the keys that the area allows, with their names', async () => {
     const { status, body } = await standards('CAM01', await desk.token('CAM01', 'orders:read'));
     expect(status).toBe(200);
     expect(body).toMatchObject({
@@ -52,18 +52,18 @@ describe("an area's standards", () => {
     });
   });
 
-  it('say which acts need the representatives to be declared', async () => {
+  it('marks the acts for which representatives must be declared', async () => {
     const { body } = await standards('CRD01', await desk.token('CRD01', 'orders:read'));
     const declared = body.powers.filter(({ consultsPowers }) => !consultsPowers);
     expect(declared.map(({ key }) => key)).toEqual(['sign_receipt_term']);
   });
 
-  it('are not told of other areas, nor of areas that are not there', async () => {
+  it('responds with 403 for another area and 404 for an unknown one', async () => {
     expect((await standards('CRD01', await desk.token('CRD02', 'orders:read'))).status).toBe(403);
     expect((await standards('XXX99', await desk.token('*', 'orders:read'))).status).toBe(404);
   });
 
-  it('are unavailable, not absent, while the partner is', async () => {
+  it('responds with 503 instead of 404 while the partner is unavailable', async () => {
     desk.sandbox.faults.add({ partner: 'parameters', kind: 'error' });
     try {
       const { status, body } = await standards('CTA01', await desk.token('CTA01', 'orders:read'));
@@ -74,8 +74,8 @@ describe("an area's standards", () => {
   });
 });
 
-describe('what a reviewer has to see', () => {
-  it('is what can be settled, with its text, and what the order rests on', async () => {
+describe('data for reviewers', () => {
+  it("shows each doubt with its text, and the order's evidence", async () => {
     const reservation = await desk.until(
       (await desk.place(orderOf('other_reservation'))).orderKey,
       isWaiting,
@@ -92,12 +92,12 @@ describe('what a reviewer has to see', () => {
     expect(new Date(rule.evidence[0]?.receivedAt ?? '').getTime()).toBeGreaterThan(0);
   });
 
-  it('is nothing where the decision is not open', async () => {
+  it('shows no doubts for a decided order', async () => {
     const decided = await desk.decide(orderOf('joint'));
     expect(decided.parties[0]?.doubts).toEqual([]);
   });
 
-  it('is listed by what is waited for', async () => {
+  it('filters orders by wait reason', async () => {
     type Page = { items: OrderSummary[] };
     const { body } = await desk.call<Page>('GET', '/v1/orders?waiting=needs_review');
     expect(body.items.length).toBeGreaterThanOrEqual(2);
@@ -110,7 +110,7 @@ describe('what a reviewer has to see', () => {
   });
 });
 
-it('the demo people are of areas that the sandbox has', async () => {
+it('assigns the demo users to areas that exist in the sandbox', async () => {
   for (const area of new Set(demoPeople.flatMap(({ areas }) => areas)))
     expect(
       (await standards(area === '*' ? 'CRD01' : area, await desk.token('*', 'orders:read'))).status,

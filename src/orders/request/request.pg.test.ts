@@ -20,8 +20,8 @@ const vectors = JSON.parse(
   await readFile(new URL('../../../test/fixtures/documents/cpf-cnpj.json', import.meta.url), 'utf8'),
 ) as Record<'cpf_valido' | 'cpf_invalido' | 'cnpj_valido' | 'cnpj_invalido', string[]>;
 
-describe('all that is wrong is told at once, each with its place', () => {
-  it('across form, documents, domains and the limits of the area', async () => {
+describe('validation errors', () => {
+  it('reports all schema, document, reference data and area limit violations together', async () => {
     const answer = await post({
       ...orderOf('alone'),
       platform: 'telex',
@@ -54,7 +54,7 @@ describe('all that is wrong is told at once, each with its place', () => {
     expect(answer.body.detail).toContain('11');
   });
 
-  it('of declared representatives and of who signs, read by the engine itself', async () => {
+  it("reports violations in declared representatives and signing rules, using the engine's parser", async () => {
     const [cpf = '', other = ''] = vectors.cpf_valido;
     const unreadable = {
       groups: [{ id: 'A', members: [{ person: cpf }, { person: other }] }],
@@ -104,7 +104,7 @@ describe('all that is wrong is told at once, each with its place', () => {
     );
   });
 
-  it.each(['52998224725', 'group'])('but not an id of a group or rule: %s', async (id) => {
+  it.each(['52998224725', 'group'])('accepts %s as the id of a group or rule', async (id) => {
     const person = '11144477735';
     const alternatives = [{ id, requires: [{ group: id, min: 1 }] }];
     const rule = { id, version: 1, coverage: 'complete', power: 'sign_receipt_term', alternatives };
@@ -119,7 +119,7 @@ describe('all that is wrong is told at once, each with its place', () => {
     expect(body).toMatchObject({ verdict: 'quorum' });
   });
 
-  it('without repeating documents or contacts in its words', async () => {
+  it('does not echo CPFs or contact details in error messages', async () => {
     const answer = await post(
       orderOf('alone', {
         requester: { type: 'person', document: '52998224726' },
@@ -131,17 +131,17 @@ describe('all that is wrong is told at once, each with its place', () => {
       expect(answer.text).not.toContain(secret);
   });
 
-  it('also where the body is no object at all', async () => {
+  it('reports a root violation if the body is not an object', async () => {
     for (const body of ['[]', '"order"', '12', 'null', 'true'])
       expect(pointersOf(await post(body))).toEqual(['']);
   });
 });
 
-describe('documents', () => {
+describe('CPF and CNPJ validation', () => {
   const order = (type: 'person' | 'company', document: string) =>
     post(orderOf('alone', { requester: { type, document } }));
 
-  it.each(vectors.cpf_valido)('the CPF %s is taken', async (cpf) => {
+  it.each(vectors.cpf_valido)('accepts the CPF %s', async (cpf) => {
     expect((await order('person', cpf)).status).toBe(201);
   });
 
@@ -157,7 +157,7 @@ describe('documents', () => {
     expect(rows).toEqual([{ requester: { type, document: plain } }]);
   });
 
-  it.each(vectors.cnpj_valido)('the CNPJ %s is taken', async (cnpj) => {
+  it.each(vectors.cnpj_valido)('accepts the CNPJ %s', async (cnpj) => {
     expect((await order('company', cnpj)).status).toBe(201);
   });
 
@@ -168,41 +168,44 @@ describe('documents', () => {
     ' 52998224725',
     '5299822472',
     'abcdefghijk',
-  ])('the CPF %s is refused', async (cpf) => {
+  ])('rejects the CPF %s', async (cpf) => {
     expect(pointersOf(await order('person', cpf))).toEqual(['/requester/document']);
   });
 
   it.each([...vectors.cnpj_invalido, '12abc34501de35', '12.ABC.345/01DE-36', '33683111000281'])(
-    'the CNPJ %s is refused',
+    'rejects the CNPJ %s',
     async (cnpj) => {
       expect(pointersOf(await order('company', cnpj))).toEqual(['/requester/document']);
     },
   );
 
-  it('are text: a number would lose its zeros', async () => {
+  it('rejects a CPF given as a number, which would lose leading zeros', async () => {
     const answer = await post(orderOf('alone', { requester: { type: 'person', document: 1_234_567_890 } }));
     expect(pointersOf(answer)).toEqual(['/requester/document']);
   });
 });
 
 describe('amounts', () => {
-  it.each([[-1], [0.5], ['12500000'], [2 ** 53], [1e300], [true]])('%s is no amount', async (amountCents) => {
-    expect(pointersOf(await post(orderOf('alone', { amountCents })))).toEqual(['/amountCents']);
-  });
+  it.each([[-1], [0.5], ['12500000'], [2 ** 53], [1e300], [true]])(
+    'rejects %s as an amount',
+    async (amountCents) => {
+      expect(pointersOf(await post(orderOf('alone', { amountCents })))).toEqual(['/amountCents']);
+    },
+  );
 
-  it('1e400, which JSON allows, is no amount either', async () => {
+  it('rejects 1e400 as an amount, although it is valid JSON', async () => {
     const body = JSON.stringify(orderOf('alone')).replace('12500000', '1e400');
     expect(pointersOf(await post(body))).toEqual(['/amountCents']);
   });
 });
 
-describe('text from outside', () => {
+describe('untrusted text', () => {
   it.each([
     ['quotes and comments of SQL', `x'; DROP TABLE envelopes; --`],
     ['emoji and combining marks', 'Contrato nº 7 👩‍👩‍👧 e\u0301'],
     ['right-to-left and zero-width', '\u202eabc\u200b'],
     ['placeholders', '$1 %s {{x}} \\ " \''],
-  ])('is kept as it came: %s', async (_, contractId) => {
+  ])('stores text unchanged: %s', async (_, contractId) => {
     const { status, body } = await desk.call('POST', '/v1/orders', {
       body: orderOf('alone', { contractId, metadata: { [contractId.slice(0, 20)]: contractId } }),
     });
@@ -218,18 +221,18 @@ describe('text from outside', () => {
     ['U+0000 deep in metadata', { metadata: { a: [{ b: '\u0000' }] } }, '/metadata/a/0/b'],
     ['U+0000 in a name', { metadata: { '\u0000': 1 } }, '/metadata'],
     ['half a surrogate', { metadata: { a: '\ud800' } }, '/metadata/a'],
-  ])('is refused where no database can keep it: %s', async (_, change, pointer) => {
+  ])('rejects text that the database cannot store: %s', async (_, change, pointer) => {
     expect(pointersOf(await post(orderOf('alone', change)))).toEqual([pointer]);
   });
 
-  it('is refused where it is too long', async () => {
+  it('rejects text that is too long', async () => {
     const answer = await post(
       orderOf('alone', { contractId: 'x'.repeat(65), metadata: { text: 'x'.repeat(20_000) } }),
     );
     expect(pointersOf(answer)).toEqual(['/contractId', '/metadata']);
   });
 
-  it('names of JavaScript objects are names like others', async () => {
+  it('treats names of Object.prototype members as ordinary keys', async () => {
     const metadata = {
       constructor: { prototype: { admin: true } },
       toString: 1,
@@ -245,7 +248,7 @@ describe('text from outside', () => {
   it.each([
     ['{"metadata":{"__proto__":{"admin":true}}}', '/metadata/__proto__'],
     ['{"__proto__":{"areaId":"CRD01"}}', '/__proto__'],
-  ])('that would reach prototypes is refused: %s', async (body, pointer) => {
+  ])('rejects a __proto__ key: %s', async (body, pointer) => {
     const answer = await post(body);
     expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
     expect(pointersOf(answer)).toEqual([pointer]);
@@ -253,7 +256,7 @@ describe('text from outside', () => {
   });
 });
 
-describe('a body that two readers would read differently is refused as a whole', () => {
+describe('ambiguous JSON bodies', () => {
   const order = JSON.stringify(orderOf('alone'));
 
   it.each([
@@ -265,14 +268,14 @@ describe('a body that two readers would read differently is refused as a whole',
       '/requester/document',
     ],
     ['an amount that would be rounded', order.replace('12500000', '12500000.00000000001'), '/amountCents'],
-  ])('%s', async (_, body, pointer) => {
+  ])('rejects an order with %s', async (_, body, pointer) => {
     expect(body).not.toBe(order);
     const answer = await post(body);
     expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
     expect(pointersOf(answer)).toEqual([pointer]);
   });
 
-  it('also in a review', async () => {
+  it('rejects a duplicate key in a review', async () => {
     const answer = await desk.call<Refusal>('POST', '/v1/orders/ord_00000000000000000000000000/review', {
       as: await desk.token('CRD01', 'orders:review'),
       body: '{"reason":"a","settlements":[{"outcome":"applies","outcome":"does_not_apply"}]}',
@@ -281,8 +284,8 @@ describe('a body that two readers would read differently is refused as a whole',
   });
 });
 
-describe('a body that breaks a rule thousands of times', () => {
-  it('is answered with the first hundred, at once', async () => {
+describe('a body with thousands of violations', () => {
+  it('reports only the first hundred violations', async () => {
     const long = 'n'.repeat(60);
     const bad = `{"areaId":"CRD01","metadata":{"${long}":[${'"\\u0000",'.repeat(12_000)}1]}}`;
     const answer = await post(bad);
@@ -292,7 +295,7 @@ describe('a body that breaks a rule thousands of times', () => {
 });
 
 describe('an area', () => {
-  it('that is closed takes no orders', async () => {
+  it('rejects orders for an inactive area', async () => {
     const answer = await desk.call<Refusal>('POST', '/v1/orders', {
       as: await desk.token('ENC01', 'orders:write'),
       body: orderOf('alone', { areaId: 'ENC01' }),
@@ -300,7 +303,7 @@ describe('an area', () => {
     expect(pointersOf(answer)).toEqual(['/areaId']);
   });
 
-  it('that takes no callbacks says so', async () => {
+  it('rejects a callback URL if the area has disabled callbacks', async () => {
     const answer = await desk.call<Refusal>('POST', '/v1/orders', {
       as: await desk.token('CAM01', 'orders:write'),
       body: orderOf('alone', {

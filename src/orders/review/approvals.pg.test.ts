@@ -128,7 +128,7 @@ describe("a partner's reservation that needs the board", () => {
   });
 });
 
-describe('two people', () => {
+describe('the two-person rule for stored answers', () => {
   const company = async (n: number): Promise<string> => {
     const people = [{ cpf: cpfNumber(1), name: 'Ana', role: 'Diretor' }];
     const rules = [{ power: '*', needs: ['ata'], signers: [{ diretor: 1 }] }];
@@ -152,7 +152,7 @@ describe('two people', () => {
     [900_000, 21],
     [null, 22],
   ])(
-    'a ceiling of %s above the reviewed amount applies once a second person approves it',
+    'applies a ceiling of %s above the reviewed amount only after a second person approves it',
     async (upToCents, n) => {
       const cnpj = await company(n);
       const orderOfCents = (amountCents: number) => placed(ofSandbox(cnpj, { amountCents }));
@@ -218,7 +218,7 @@ describe('each kind of doubt', () => {
     ]);
   });
 
-  it('a stored rule: the reading is reused until the wording changes', async () => {
+  it("reuses a reviewer's reading of a stored rule until its wording changes", async () => {
     const rules = [{ power: '*', review: true, text: 'Conforme o acordo de sócios.' }];
     const [order, questions] = await waitingFor(1, { rules });
     expect(questions).toMatchObject([
@@ -237,7 +237,7 @@ describe('each kind of doubt', () => {
   it.each([
     ['holds', 'quorum', 2],
     ['does_not_hold', 'no_quorum', 3],
-  ])('a fact that %s gives %s', async (outcome, verdict, n) => {
+  ])('decides a fact reviewed as %s with the verdict %s', async (outcome, verdict, n) => {
     const [order, questions] = await waitingFor(n, {
       rules: [{ power: '*', needs: ['ata'], signers: [{ diretor: 1 }] }],
       facts: { ata: 'ata da assembleia' },
@@ -256,7 +256,7 @@ describe('each kind of doubt', () => {
     ]);
   });
 
-  it('an unconfirmed term, and a reservation of one role', async () => {
+  it('resolves an unconfirmed term and a reservation on one role', async () => {
     const people = [
       { ...ana, until: '2020-01-01', afterTerm: 'unconfirmed', reservations: ['Só com aval.'] },
       { ...ana, role: 'sócio' },

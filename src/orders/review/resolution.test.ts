@@ -35,7 +35,7 @@ const settled = (outcome: 'applies' | 'does_not_apply') => {
 };
 
 describe('a settled reservation', () => {
-  it('holds the person back for the acts that it is about, or limits nothing', () => {
+  it('turns a reservation that applies into a suspension, and one that does not into no limit', () => {
     expect(applyResolutions(seen, settled('applies')).people[0]?.reservations).toEqual([
       { kind: 'suspended', powers: ['sign'] },
     ]);
@@ -44,7 +44,7 @@ describe('a settled reservation', () => {
     ]);
   });
 
-  it('is open again where the partner now says something else in its place', () => {
+  it("ignores the resolution if the partner has changed the reservation's text", () => {
     const now = inputWith('suspenso por decisão judicial');
     expect(applyResolutions(now, settled('does_not_apply'))).toEqual(now);
   });

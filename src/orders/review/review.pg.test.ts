@@ -38,8 +38,8 @@ const waitingOrder = async (key: string, change: object = {}): Promise<OrderView
 
 const personOf = (order: OrderView) => order.parties[0]?.people[0]?.id ?? 'nobody';
 
-describe('an order that no rule can decide waits, and says for what', () => {
-  it.each(undeterminedCases())('$name', async ({ request, reason: why }) => {
+describe('undetermined orders', () => {
+  it.each(undeterminedCases())('waits and reports the reason: $name', async ({ request, reason: why }) => {
     const order = await desk.until((await desk.place(request)).orderKey, isWaiting);
     expect(order).toMatchObject({
       status: 'processing',
@@ -53,11 +53,11 @@ describe('an order that no rule can decide waits, and says for what', () => {
   });
 });
 
-describe('a review settles what is uncertain, and the order is decided again', () => {
+describe('deciding after a review', () => {
   it.each([
     ['does_not_apply', { status: 'completed', verdict: 'quorum', failureReason: null }],
     ['applies', { status: 'failed', verdict: 'no_quorum', failureReason: 'all_reserved' }],
-  ])('a reservation in words that %s', async (outcome, end) => {
+  ])('decides the order after a free-text reservation is reviewed as %s', async (outcome, end) => {
     const order = await waitingOrder('other_reservation');
     const answer = await review(order, [
       { kind: 'reservation', party: 0, person: personOf(order), reservation: 0, outcome },
@@ -73,7 +73,7 @@ describe('a review settles what is uncertain, and the order is decided again', (
     ['lets one sign', { outcome: 'applies', alternatives: readText }, { verdict: 'quorum' }],
     ['asks for two', { outcome: 'applies', alternatives: asksForTwo }, { failureReason: 'no_grouping' }],
     ['does not concern the act', { outcome: 'does_not_apply' }, { failureReason: 'no_rule' }],
-  ])('a rule whose text %s', async (_, settlement, end) => {
+  ])('decides the order after review of a rule whose text %s', async (_, settlement, end) => {
     const order = await waitingOrder('unread_rule');
     const answer = await review(order, [{ kind: 'rule', party: 0, rule: 'regra-1', ...settlement }]);
     expect(answer.status).toBe(202);
@@ -83,13 +83,13 @@ describe('a review settles what is uncertain, and the order is decided again', (
   it.each([
     ['applies', { failureReason: 'forbidden' }],
     ['does_not_apply', { verdict: 'quorum' }],
-  ])('a restriction in words that %s', async (outcome, end) => {
+  ])('decides the order after a free-text restriction is reviewed as %s', async (outcome, end) => {
     const order = await waitingOrder('unread_restriction');
     await review(order, [{ kind: 'rule', party: 0, rule: 'regra-2', outcome }]);
     expect(await desk.until(order.orderKey, isDecided)).toMatchObject(end);
   });
 
-  it('keeps who, why and on what evidence, in table, timeline and audit trail', async () => {
+  it('records the reviewer, reason and evidence, with timeline and audit entries', async () => {
     const order = await waitingOrder('other_reservation');
     await review(order, [
       { kind: 'reservation', party: 0, person: personOf(order), reservation: 0, outcome: 'does_not_apply' },
@@ -113,7 +113,7 @@ describe('a review settles what is uncertain, and the order is decided again', (
     expect(audit).toEqual([{ quem: 'staff-CRD01' }]);
   });
 
-  it('needs each party settled: one settled doubt of two leaves the order waiting', async () => {
+  it('keeps the order waiting until the doubts of every party are resolved', async () => {
     const order = await waitingOrder('other_reservation', {
       guarantors: [orderOf('unread_restriction').requester],
     });
@@ -127,7 +127,7 @@ describe('a review settles what is uncertain, and the order is decided again', (
   });
 });
 
-describe('a review is refused', () => {
+describe('rejected reviews', () => {
   // A refused review leaves its order as it was.
   let restricted: OrderView;
   let unread: OrderView;
@@ -136,7 +136,7 @@ describe('a review is refused', () => {
     unread = await waitingOrder('unread_rule');
   });
 
-  it('from the one who created the order', async () => {
+  it("rejects a review by the order's creator", async () => {
     const staff = await desk.token('CRD01', 'orders:read orders:write orders:review');
     const { orderKey } = await desk.place(orderOf('other_reservation'), { as: staff });
     const order = await desk.until(orderKey, isWaiting);
@@ -147,7 +147,7 @@ describe('a review is refused', () => {
     });
   });
 
-  it('of an order that is decided', async () => {
+  it('rejects a review of a decided order', async () => {
     const order = await desk.decide(orderOf('alone'));
     const settlement = { kind: 'rule', party: 0, rule: 'regra-1', outcome: 'does_not_apply' };
     expect(await review(order, [settlement])).toMatchObject({
@@ -156,7 +156,7 @@ describe('a review is refused', () => {
     });
   });
 
-  it('of an order that is cancelled while the review is read, and leaves no trace', async () => {
+  it('rejects a review of an order that is cancelled concurrently, and stores nothing', async () => {
     const order = await waitingOrder('unread_restriction');
     const { answer } = await transaction(desk.db, async (tx) => {
       await tx.query('SELECT FROM envelopes WHERE envelope_id = $1 FOR UPDATE', [order.orderKey]);
@@ -215,7 +215,7 @@ describe('a review is refused', () => {
       { kind: 'reservation', party: 0, person: 'pes_0', reservation: 0, outcome: 'applies' },
       '/settlements/0',
     ],
-  ])('where it names %s', async (_, settlement, pointer) => {
+  ])('rejects a review that names %s', async (_, settlement, pointer) => {
     const answer = await review<Refusal>(restricted, [settlement]);
     expect(answer).toMatchObject({ status: 422, body: { type: '/problems/validation-failed' } });
     expect(answer.body.violations.map((violation) => violation.pointer)).toEqual([pointer]);
@@ -234,7 +234,7 @@ describe('a review is refused', () => {
       [{ id: 'ata', mandatory: ['pes_00000000000000000000'] }],
       '/settlements/0/alternatives/0/mandatory/0',
     ],
-  ])('where the text is read as %s: what is taken can be decided', async (_, alternatives, pointer) => {
+  ])('rejects a transcribed rule that the engine cannot decide: %s', async (_, alternatives, pointer) => {
     const answer = await review<Refusal>(unread, [
       { kind: 'rule', party: 0, rule: 'regra-1', outcome: 'applies', alternatives },
     ]);
@@ -243,7 +243,7 @@ describe('a review is refused', () => {
     expect(await desk.order(unread.orderKey)).toMatchObject({ status: 'processing' });
   });
 
-  it('where it settles one doubt twice', async () => {
+  it('rejects a review that answers the same question twice', async () => {
     const settlement = { kind: 'rule', party: 0, rule: 'regra-2' };
     const answer = await review<Refusal>(restricted, [
       { ...settlement, outcome: 'applies' },
@@ -252,7 +252,7 @@ describe('a review is refused', () => {
     expect(answer.body.violations.map(({ pointer }) => pointer)).toEqual(['/settlements/1']);
   });
 
-  it('without a reason, with every fault of its form at once', async () => {
+  it('reports all schema violations of a review together', async () => {
     const answer = await desk.call<Refusal>('POST', `/v1/orders/${unread.orderKey}/review`, {
       as: reviewer,
       body: { reason: 'ok', evidence: 'a\u0000b', settlements: [{ kind: 'guess' }] },

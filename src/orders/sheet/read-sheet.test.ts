@@ -64,11 +64,11 @@ describe('an order spreadsheet', () => {
     ['texto-unicode.txt', [`${a} 1.000,00 U-1`, `${b} 2.000,00 U-2`]],
     ['ponto-decimal.csv', [`${a} 1.250,50 D-1`, `${b} 125.000,00 D-2`]],
     ['letra-perdida-no-fim.xlsx', [`${a} 1.000,00 C-1`]],
-  ])('%s', async (name, expected) => {
+  ])('reads the rows of %s', async (name, expected) => {
     expect(lines(await open(name))).toEqual(expected);
   });
 
-  it('says what it left out, and reads what the person chooses instead', async () => {
+  it('reports skipped rows, and honours an explicit choice of sheet and columns', async () => {
     expect((await open('filtrada.xlsx')).skipped).toEqual([{ reason: 'hidden', count: 2, lines: [2, 3] }]);
     expect((await open('letra-perdida-no-fim.xlsx')).skipped).toMatchObject([
       { reason: 'stray', lines: [1_048_576] },
@@ -91,7 +91,7 @@ describe('an order spreadsheet', () => {
       ['123456797 1,00 document:ambiguous', 'person 99000020166 1,00', '191000104 1,00'],
     ],
     ['Empresa;Valor\nPadaria;1', ['1,00 document:no-column']],
-  ])('does not guess in %j', async (text, expected) => {
+  ])('does not guess ambiguous values in %j', async (text, expected) => {
     expect(lines(await read(text))).toEqual(expected);
   });
 

@@ -45,7 +45,7 @@ const sign = (orderKey: string, signers: Partial<Record<DeclaredPerson, number>>
     })),
   });
 
-describe('after stableUntil', () => {
+describe('orders past stableUntil', () => {
   it('the list marks an order as outdated only while it awaits signatures on an expired decision', async () => {
     const ending = declaredOrder({ ana: { to: onDay(1) }, bia: {} }, 1);
     const keys = [
@@ -98,7 +98,7 @@ describe('after stableUntil', () => {
   });
 });
 
-describe('signatures are judged at the time they were made', () => {
+describe('signatures reported late', () => {
   const terms = { ana: { to: onDay(1) }, bia: {}, caio: { from: onDay(2) } };
   it.each<[string, Partial<Record<DeclaredPerson, number>>, (string | null)[], boolean]>([
     ['both within their terms, reported late', { ana: 0.5, bia: 0.6 }, [null, null], true],
@@ -111,7 +111,7 @@ describe('signatures are judged at the time they were made', () => {
       false,
     ],
     ['a term that began after the decision', { bia: 0.5, caio: 2.5 }, [null, null], true],
-  ])('%s', async (_, signers, reasons, sufficient) => {
+  ])('judges signatures as of their signing time: %s', async (_, signers, reasons, sufficient) => {
     const orderKey = await timed.decide(declaredOrder(terms, 2));
     goTo(3);
     const { signing } = await sign(orderKey, signers);
@@ -133,7 +133,7 @@ const ignoreConflict = (error: unknown): void => {
   if (!(error instanceof Problem && error.type === 'conflict')) throw error;
 };
 
-describe('under random orders, withdrawals, signatures, reminders and outages', () => {
+describe('random sequences of orders, withdrawals, signatures, reminders and outages', () => {
   const seeds = Array.from({ length: Number(process.env.LASTRO_TEST_SEEDS ?? 3) }, (_, index) => index + 1);
   it.each(seeds)('nobody is asked beyond their limit or outside their term (seed %i)', async (seed) => {
     const random = newRandom(seed);

@@ -34,7 +34,7 @@ const charged = async (orderKey: string) =>
 const { cpf } = demo('joint');
 
 describe('withdrawal', () => {
-  it('ends an order once, notifies its signers and shows in the list and the messages', async () => {
+  it('withdraws an order once, notifies its signers, and shows the withdrawal in lists and messages', async () => {
     const { orderKey, signingState } = await desk.decide(orderOf('joint'));
     expect(signingState).toBe('awaiting_signatures');
     await notified(desk, orderKey, 'signature_requested', 3);
@@ -72,7 +72,7 @@ describe('withdrawal', () => {
     });
   });
 
-  it('never reminds of an order that gave its limit back', async () => {
+  it('refuses to send reminders for an order that has released its limit', async () => {
     const keys: string[] = [];
     for (let count = 0; count < 3; count++) {
       const { orderKey, verdict } = await desk.decide(orderOf('monthly_limit', { amountCents: 9_000_000 }));
@@ -88,7 +88,7 @@ describe('withdrawal', () => {
     }
   });
 
-  it('follows a `not-signed` that an older release records during an upgrade', async () => {
+  it('treats a `not-signed` event written by an older release during an upgrade as a withdrawal', async () => {
     const { orderKey } = await desk.decide(orderOf('alone'));
     await desk.db.query(
       `INSERT INTO eventos_envelope (envelope_id, tipo_evento, data_evento, autor) VALUES ($1, 'not_signed', now(), 'old')`,
@@ -114,7 +114,7 @@ describe('withdrawal', () => {
 });
 
 describe('signatures', () => {
-  it('say who is missing until they are sufficient', async () => {
+  it('lists the missing signers until the signatures are sufficient', async () => {
     const { orderKey, parties } = await desk.decide(orderOf('joint'));
     await notified(desk, orderKey, 'signature_requested', 3);
     const idOf = (key: string) => parties[0]?.people.find(({ document }) => document === cpf(key))?.id;
@@ -156,7 +156,7 @@ describe('signatures', () => {
       expect(refusal(await post(orderKey, action))).toEqual([409, 'signed']);
   });
 
-  it('are needed from every party, and keep the limit charged', async () => {
+  it('requires signatures from every party, and keeps the limit charged once signed', async () => {
     const guarantors = [{ type: 'company', document: demo('alone').company.cnpj }];
     const { orderKey } = await desk.decide(orderOf('monthly_limit', { amountCents: 100, guarantors }));
     const { body } = await post(orderKey, 'signatures', signedBy(demo('monthly_limit').cpf('diretor')));
@@ -167,7 +167,7 @@ describe('signatures', () => {
     expect(await charged(orderKey)).toBe(1);
   });
 
-  it('are refused if dated in the future or before the order, or if there is no quorum', async () => {
+  it('rejects signatures dated in the future or before the order, or for an order without quorum', async () => {
     const { orderKey } = await desk.decide(orderOf('joint'));
     for (const signedAt of ['2020-01-01T00:00:00Z', '2999-01-01T00:00:00Z', 'today'])
       expect(
@@ -210,7 +210,7 @@ describe('a signing deadline', () => {
 });
 
 describe('a reminder', () => {
-  it('reaches the company right after a refusal that only the area heard of', async () => {
+  it('allows reminding the company right after a refusal that was sent only to the area', async () => {
     const { orderKey, remindable } = await desk.decide(orderOf('expired_membership'));
     expect(remindable).toBe(true);
     await notified(desk, orderKey, 'order_refused', 1);
@@ -220,7 +220,7 @@ describe('a reminder', () => {
     expect(refusal(await post(orderKey, 'remind'))).toEqual([409, 'notified_recently']);
   });
 
-  it('is not offered, and says why it is refused, if there is nobody to notify', async () => {
+  it('refuses a reminder with a reason if there is nobody to notify', async () => {
     const inReview = await desk.until((await desk.place(orderOf('other_reservation'))).orderKey, isWaiting);
     const forbidden = await desk.decide(orderOf('forbidden'));
     expect([inReview.remindable, forbidden.remindable]).toEqual([false, false]);

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { testDatabase } from '../../../test/services/postgres.ts';
 import { signingStateSql } from './state.ts';
 
-it('stored orders await signatures, or are withdrawn if they were reported not signed', async ({
+it('migrates completed orders to awaiting signatures, or to withdrawn if they were reported as not signed', async ({
   onTestFinished,
 }) => {
   const { pool, drop } = await testDatabase();

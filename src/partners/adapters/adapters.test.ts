@@ -30,7 +30,7 @@ const partnersOf = (connection, ask?, metrics = new Registry()) => {
 };
 
 describe('an adapter', () => {
-  it('has each request retried, and its evidence is read again without it', async () => {
+  it('retries each request of an adapter, and replays its evidence without the adapter', async () => {
     await using gateway = await startGateway((_, response) =>
       response
         .writeHead(gateway.seen.length === 2 ? 503 : 200, { 'content-type': 'application/json' })
@@ -78,7 +78,7 @@ describe('an adapter', () => {
       '/groups/0/members/0/person',
     ],
     ['returns a zero byte', async () => ({ ...none, name: 'a\0' }), 'U+0000'],
-  ])('that %s gives no business answer', async (_, ask, reason) => {
+  ])('reports the partner as unavailable if the adapter %s', async (_, ask, reason) => {
     await using gateway = await startGateway();
     const failure = await partnersOf({ url: gateway.url }, ask)
       .powers(asked, call)
@@ -87,7 +87,7 @@ describe('an adapter', () => {
     expect(failure.message).not.toContain('529');
   });
 
-  it('follows links only below its own address', async () => {
+  it("follows only links below the connection's URL", async () => {
     await using gateway = await startGateway();
     const following = (link: string) =>
       partnersOf({ url: `${gateway.url}/v1` }, (_, http) => http.get(link).then(() => null)).powers(
@@ -101,7 +101,7 @@ describe('an adapter', () => {
   });
 });
 
-it('counts the calls that a partner rejects in a row, for the alert', async () => {
+it("counts a partner's consecutive rejections in a metric", async () => {
   await using gateway = await startGateway();
   const metrics = new Registry();
   const partners = partnersOf(
@@ -120,7 +120,7 @@ describe('the conformance suite', () => {
       ({ check }) => check,
     );
 
-  it('finds an adapter that takes any 404 for "not found"', async () => {
+  it('flags an adapter that treats any 404 as "not found"', async () => {
     const ask = async (_, http) =>
       (await http.get('/a', { allow: [404] })).status === 404 ? null : Promise.reject(new Error('x'));
     expect(await checks('powers', asked, ask, { status: 404, body: '{"errors":[{"code":"X"}]}' })).toEqual([
@@ -128,7 +128,7 @@ describe('the conformance suite', () => {
     ]);
   });
 
-  it('finds one that reads a missing list as empty, and has a CPF in its URL', async () => {
+  it('flags an adapter that treats a missing list as empty and puts a CPF in its URL', async () => {
     const ask = async (_, http) => (await http.get(`/people/${cpf}`)).json.people ?? [];
     const body = JSON.stringify({
       people: [{ document: cpf, name: 'A', email: null, phone: null, alive: null }],
@@ -139,7 +139,7 @@ describe('the conformance suite', () => {
     ]);
   });
 
-  it('finds a notification without its idempotency key, and a random result', async () => {
+  it('flags a notification adapter that omits the idempotency key and returns a random result', async () => {
     const ask = (_, http) => http.post('/send', {}).then(() => ({ id: crypto.randomUUID(), channel: null }));
     expect(await checks('notify', { idempotencyKey: 'key-1' }, ask, { status: 200, body: '{}' })).toEqual([
       'deterministic',

@@ -50,7 +50,7 @@ it('"not found" fails the order, and a fact of contract version 2 sends it to re
   expect((await desk.until(orderKey, isWaiting)).waiting).toMatchObject({ reason: 'needs_review' });
 });
 
-it('passes `lastro partner check`', async () => {
+it('passes `lastro partner check` with the example adapter', async () => {
   const { stdout } = await runCommand(register, ['partner', 'check'], { pool: desk.db, env: partner.env });
   expect(stdout).toBe('ok    powers, example 1 (3 requests)\nok    powers, example 2 (1 request)\n');
 });
