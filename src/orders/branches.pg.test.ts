@@ -51,8 +51,8 @@ describe('the people who are asked to sign', () => {
     const documents = new Map(
       order.parties.flatMap(({ people }) => people).map(({ id, document }) => [id, document]),
     );
-    const told = order.notifications.map(({ person }) => documents.get(person ?? ''));
-    expect(told.toSorted()).toEqual(signers.toSorted());
+    const recipients = order.notifications.map(({ person }) => documents.get(person ?? ''));
+    expect(recipients.toSorted()).toEqual(signers.toSorted());
   });
 });
 

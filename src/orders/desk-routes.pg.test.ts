@@ -77,13 +77,13 @@ describe('the order view', () => {
   });
 
   it('lists who was notified and when', async () => {
-    const told = await eventually('everybody to be told', async () => {
+    const sent = await eventually('everybody to be told', async () => {
       const { notifications } = await desk.order(joint.orderKey);
       return notifications.length === 3 ? notifications : undefined;
     });
     const signers = requester(joint).people.flatMap(({ id, signer }) => (signer ? [id] : []));
-    expect(told.map(({ person }) => person).toSorted()).toEqual(signers.toSorted());
-    for (const { template, sentAt } of told) {
+    expect(sent.map(({ person }) => person).toSorted()).toEqual(signers.toSorted());
+    for (const { template, sentAt } of sent) {
       expect(template).toBe('signature_requested');
       expect(Date.parse(sentAt)).toBeGreaterThanOrEqual(Date.parse(joint.createdAt));
     }

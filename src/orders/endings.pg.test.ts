@@ -179,8 +179,8 @@ describe('a draft that was never assembled', () => {
     expect(await messagesOf(orderKey)).toMatchObject([
       { type: 'envelope.failed', failureReason: 'abandoned' },
     ]);
-    const told = await desk.until(orderKey, ({ notifications }) => notifications.length > 0);
-    expect(told.notifications).toMatchObject([{ person: null, template: 'order_refused' }]);
+    const notified = await desk.until(orderKey, ({ notifications }) => notifications.length > 0);
+    expect(notified.notifications).toMatchObject([{ person: null, template: 'order_refused' }]);
   });
 
   it("does not end an order when a worker's clock is four days ahead", async () => {

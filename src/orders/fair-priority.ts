@@ -1,11 +1,11 @@
 /** Number of an area's recent orders that lowers its priority by one step. */
-const together = 100;
+const ordersPerStep = 100;
 
 /**
  * Decay time constant: after this long, an order counts about a third. A longer one would rank an area with
  * steady traffic behind a flood that has just begun.
  */
-const fadesMs = 10_000;
+const decayMs = 10_000;
 
 /**
  * Returns the priority of an area's next order: the more orders it has placed recently, the lower. If orders queue up,
@@ -18,8 +18,8 @@ export const openFairPriority = (
   return (areaId) => {
     const at = now();
     const before = areas.get(areaId) ?? { orders: 0, at };
-    const orders = before.orders * Math.exp((before.at - at) / fadesMs);
+    const orders = before.orders * Math.exp((before.at - at) / decayMs);
     areas.set(areaId, { orders: orders + 1, at });
-    return -Math.floor(orders / together);
+    return -Math.floor(orders / ordersPerStep);
   };
 };

@@ -73,7 +73,7 @@ export const placeOrder = async (
   }
 };
 
-const turnOf = openFairPriority();
+const priorityOf = openFairPriority();
 
 /**
  * Stores an order and its job. Concurrent orders share a transaction. Returns false if the order's
@@ -88,7 +88,7 @@ const storeOrder = batched(
         tx,
         assemblyQueue,
         taken.map(({ orderKey, requestId }) => ({ orderKey, requestId, attempt: 0 })),
-        taken.map(({ request }) => turnOf(request.areaId)),
+        taken.map(({ request }) => priorityOf(request.areaId)),
       );
       return stored;
     }),

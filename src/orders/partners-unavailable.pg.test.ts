@@ -36,7 +36,7 @@ const notificationsOf = (orderKey: string) =>
   desk.sandbox.notifications().filter(({ idempotencyKey }) => idempotencyKey.startsWith(orderKey));
 
 /** Injects a partner fault until the end of the block, or until `end` is called. */
-const spoil = (fault: FaultInput): Disposable & { end: () => void } => {
+const injectFault = (fault: FaultInput): Disposable & { end: () => void } => {
   const { id } = desk.sandbox.faults.add(fault);
   const end = (): void => desk.sandbox.faults.remove(id);
   return { end, [Symbol.dispose]: end };
@@ -50,7 +50,7 @@ describe('unavailable area standards', () => {
     ['domains', 'CRD01'],
     ['parameters', 'CRD02'],
   ] as const)('rejects an order with 503 and Retry-After while %s is down', async (partner, areaId) => {
-    using _ = spoil({ partner, kind: 'outage' });
+    using _ = injectFault({ partner, kind: 'outage' });
     const answer = await desk.call<{ type: string; detail: string }>('POST', '/v1/orders', {
       as: await desk.token(areaId, 'orders:write'),
       body: orderOf('alone', { areaId }),
@@ -66,7 +66,7 @@ describe('unavailable area standards', () => {
 
 describe('an outage of the powers partner', () => {
   it('keeps orders waiting, and decides them automatically once the partner recovers', async () => {
-    using outage = spoil({ partner: 'powers', kind: 'outage' });
+    using outage = injectFault({ partner: 'powers', kind: 'outage' });
     const placed = await Promise.all(['joint', 'alone', 'half'].map((key) => desk.place(orderOf(key))));
     for (const { orderKey } of placed)
       expect(await desk.until(orderKey, isWaiting)).toMatchObject({
@@ -107,7 +107,7 @@ describe('an outage of the powers partner', () => {
 describe.concurrent('an invalid partner response', () => {
   // sandbox/faults.test.ts checks that every kind of fault is treated as a failure.
   it('keeps the order waiting after an invalid powers response, instead of reporting "no quorum"', async () => {
-    using fault = spoil({ partner: 'powers', kind: 'html', company: demo('alone').company.cnpj });
+    using fault = injectFault({ partner: 'powers', kind: 'html', company: demo('alone').company.cnpj });
     const { orderKey } = await desk.place(orderOf('alone'));
     expect(await desk.until(orderKey, isWaiting)).toMatchObject({
       status: 'processing',
@@ -120,7 +120,7 @@ describe.concurrent('an invalid partner response', () => {
   it('keeps the order waiting after an invalid registry response, without querying powers again', async () => {
     const company = demo('not_the_requester').company.cnpj;
     const asker = { requestedBy: demo('not_the_requester').cpf('aprova') };
-    using fault = spoil({ partner: 'registry', kind: 'html', company });
+    using fault = injectFault({ partner: 'registry', kind: 'html', company });
     const { orderKey } = await desk.place(orderOf('not_the_requester', asker));
     expect(await desk.until(orderKey, isWaiting)).toMatchObject({
       waiting: { reason: 'waiting_partner', partner: 'registry' },
@@ -132,7 +132,7 @@ describe.concurrent('an invalid partner response', () => {
 
   it('does not wait for a partner if another party already lacks a quorum', async () => {
     const company = demo('valid_mandate').company.cnpj;
-    using _ = spoil({ partner: 'powers', kind: 'html', company });
+    using _ = injectFault({ partner: 'powers', kind: 'html', company });
     const order = await desk.decide(
       orderOf('no_representatives', { guarantors: [{ type: 'company', document: company }] }),
     );
@@ -150,7 +150,7 @@ describe.concurrent('an invalid partner response', () => {
 
 describe('an outage of the people partner', () => {
   it('keeps the order of a natural person waiting until the people partner recovers', async () => {
-    using outage = spoil({ partner: 'people', kind: 'outage' });
+    using outage = injectFault({ partner: 'people', kind: 'outage' });
     const requester = { type: 'person', document: cpfOfPerson('somebody') };
     const { orderKey } = await desk.place(orderOf('alone', { requester }));
     expect(await desk.until(orderKey, isWaiting)).toMatchObject({
@@ -162,7 +162,7 @@ describe('an outage of the people partner', () => {
   });
 
   it("decides a company's order, and notifies each participant once after the partner recovers", async () => {
-    using outage = spoil({ partner: 'people', kind: 'outage' });
+    using outage = injectFault({ partner: 'people', kind: 'outage' });
     // Use a company whose contacts are not cached yet.
     const order = await desk.decide(orderOf('value_limit', { amountCents: 10_000_000 }));
     expect(order).toMatchObject({ status: 'completed', verdict: 'quorum' });
@@ -193,7 +193,7 @@ describe('an outage of the people partner', () => {
 });
 
 describe('participant notifications', () => {
-  const isAnybodyToBeTold = async (orderKey: string): Promise<boolean> => {
+  const hasNotificationJob = async (orderKey: string): Promise<boolean> => {
     const { rowCount } = await desk.db.query(
       `SELECT FROM pgboss.job WHERE name = 'notification' AND data->>'orderKey' = $1`,
       [orderKey],
@@ -238,7 +238,7 @@ describe('participant notifications', () => {
     await ask(desk.parts.clock);
     expect((await desk.order(orderKey)).notifications).toEqual(sent.notifications);
     const later = () => new Date(Date.now() + 61_000);
-    using outage = spoil({ partner: 'notifications', kind: 'html', times: 1 });
+    using outage = injectFault({ partner: 'notifications', kind: 'html', times: 1 });
     await ask(later);
     outage.end();
     await ask(later);
@@ -249,8 +249,8 @@ describe('participant notifications', () => {
 
   it('notifies the area with the failure reason, and no signers, if there is no quorum', async () => {
     const { orderKey } = await desk.decide(orderOf('half'));
-    const told = await desk.until(orderKey, ({ notifications }) => notifications.length > 0);
-    expect(told.notifications).toMatchObject([{ person: null, template: 'order_refused' }]);
+    const notified = await desk.until(orderKey, ({ notifications }) => notifications.length > 0);
+    expect(notified.notifications).toMatchObject([{ person: null, template: 'order_refused' }]);
     expect(notificationsOf(orderKey).map(({ body }) => body)).toEqual([
       expect.objectContaining({
         modelo: 'order_refused',
@@ -258,7 +258,7 @@ describe('participant notifications', () => {
         destinatario: expect.objectContaining({ cpf: null, email: 'credito.recusas@banco.example' }),
       }),
     ]);
-    expect(await isAnybodyToBeTold(orderKey)).toBe(false);
+    expect(await hasNotificationJob(orderKey)).toBe(false);
   });
 
   it('sends no notifications if the area has disabled them', async () => {
@@ -267,6 +267,6 @@ describe('participant notifications', () => {
       { ...orderOf('alone', { areaId: 'CTA01', power: 'open_account' }), amountCents: null },
       { as },
     );
-    expect(await isAnybodyToBeTold(orderKey)).toBe(false);
+    expect(await hasNotificationJob(orderKey)).toBe(false);
   });
 });

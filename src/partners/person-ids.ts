@@ -12,12 +12,12 @@ const others = new Set(['id', 'group']);
  * Recursively maps every string in a value. `key` is the name of the field that holds the string or its
  * array.
  */
-const changed = (value: unknown, change: (text: string, key: string) => string, key = ''): unknown => {
+const mapStrings = (value: unknown, change: (text: string, key: string) => string, key = ''): unknown => {
   if (typeof value === 'string') return change(value, key);
-  if (Array.isArray(value)) return value.map((item) => changed(item, change, key));
+  if (Array.isArray(value)) return value.map((item) => mapStrings(item, change, key));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, member]) => [name, changed(member, change, name)]),
+    Object.entries(value).map(([name, member]) => [name, mapStrings(member, change, name)]),
   );
 };
 
@@ -32,6 +32,6 @@ export const withPersonIds = (
   { groups, rules }: { groups: readonly unknown[]; rules: readonly unknown[] },
   idOf: (document: string) => string,
 ): { groups: Group[]; rules: Rule[] } =>
-  changed({ groups, rules }, (text, key) =>
+  mapStrings({ groups, rules }, (text, key) =>
     people.has(key) || (others.has(key) && isDocumentNumber(text)) ? idOf(text) : text,
   ) as { groups: Group[]; rules: Rule[] };

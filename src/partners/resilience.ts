@@ -137,7 +137,7 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
   const attemptOnce = limited(partner, timeoutMs);
   const guarded = wrap(retried, breaker);
 
-  let asksAgainAt = 0;
+  let halfOpenAt = 0;
   let probe: NodeJS.Timeout | undefined;
   const armProbe = (): void => {
     clearTimeout(probe);
@@ -150,7 +150,7 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
   breaker.onStateChange((state) => {
     const name = stateNames[state];
     if (name === 'open') {
-      asksAgainAt = Date.now() + halfOpenAfterMs;
+      halfOpenAt = Date.now() + halfOpenAfterMs;
       armProbe();
     } else if (name === 'closed') clearTimeout(probe);
     deps.onStateChange(name);
@@ -171,7 +171,7 @@ export const openGuard = (deps: GuardDeps, options: ResilienceOptions): Guard =>
             'circuit_open',
             `the circuit breaker is open after ${breakAfter} consecutive failures`,
             {
-              retryAfterMs: Math.max(0, asksAgainAt - Date.now()),
+              retryAfterMs: Math.max(0, halfOpenAt - Date.now()),
             },
           );
         }

@@ -62,14 +62,14 @@ const openRedis = (url: string, log: Pick<Logger, 'warn'>): Redis => {
     maxRetriesPerRequest: 1,
     connectTimeout: 1_000,
   });
-  let away = false;
+  let isDown = false;
   redis.on('error', (error: Error) => {
-    if (!away)
+    if (!isDown)
       log.warn({ error: error.message }, 'Redis is unavailable; caching partner responses in memory only');
-    away = true;
+    isDown = true;
   });
   redis.on('ready', () => {
-    away = false;
+    isDown = false;
   });
   return redis;
 };
@@ -106,15 +106,15 @@ export const openResponseCache = (deps: {
   });
   const pending = new Map<string, Promise<unknown>>();
 
-  const look = async <T>(
+  const lookUp = async <T>(
     rule: CacheRule,
     key: string,
     load: () => Promise<PartnerResult<T>>,
     changedAt?: ChangedAt,
   ): Promise<PartnerResult<T>> => {
-    let asked = false;
+    let didLoad = false;
     let fresh: PartnerResult<T> | undefined;
-    const kept: PartnerResult<T> | undefined = await bento.getOrSet({
+    const cached: PartnerResult<T> | undefined = await bento.getOrSet({
       key,
       ttl: rule.ttlMs,
       grace: rule.graceMs,
@@ -122,7 +122,7 @@ export const openResponseCache = (deps: {
       timeout: slowMs,
       skipL2Write: rule.personal ?? false,
       factory: async (context) => {
-        asked = true;
+        didLoad = true;
         fresh = await load();
         return rule.keeps?.(fresh.value) === false ? context.skip() : fresh;
       },
@@ -131,20 +131,20 @@ export const openResponseCache = (deps: {
       deps.metrics.cache.inc({ partner: fresh.partner, result: 'miss' });
       return fresh;
     }
-    if (!kept) throw new Error(`cache entry ${key} is neither stored nor being loaded`);
-    const changed = asked ? null : await changedAt?.();
-    if (changed && changed >= new Date(kept.receivedAt)) {
+    if (!cached) throw new Error(`cache entry ${key} is neither stored nor being loaded`);
+    const changed = didLoad ? null : await changedAt?.();
+    if (changed && changed >= new Date(cached.receivedAt)) {
       await bento.expire({ key });
-      return look(rule, key, load);
+      return lookUp(rule, key, load);
     }
-    deps.metrics.cache.inc({ partner: kept.partner, result: asked ? 'stale' : 'hit' });
-    if (asked) {
+    deps.metrics.cache.inc({ partner: cached.partner, result: didLoad ? 'stale' : 'hit' });
+    if (didLoad) {
       deps.log.warn(
-        { partner: kept.partner, receivedAt: kept.receivedAt },
+        { partner: cached.partner, receivedAt: cached.receivedAt },
         'used an expired cached response',
       );
     }
-    return { ...kept, fromCache: true };
+    return { ...cached, fromCache: true };
   };
 
   return {
@@ -162,7 +162,7 @@ export const openResponseCache = (deps: {
         // Omit the caller's signal, because other callers share this load. Its cost is attributed to the
         // first caller.
         const loadForAll = () => load({ requestId: call.requestId, account: call.account });
-        answer = look(rule, key, loadForAll, changedAt)
+        answer = lookUp(rule, key, loadForAll, changedAt)
           .catch((error: unknown) => {
             throw original(error);
           })

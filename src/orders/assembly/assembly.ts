@@ -142,7 +142,7 @@ export const assemble = async (
       { decisions: deps.decisions, client: order.areaId, signal },
       { ...order, facts, settlements, uses, at, idOf: deps.idOf },
     ).catch((error: unknown) => {
-      if (at < order.decideBy || !isLasting(error)) throw error;
+      if (at < order.decideBy || !isPermanent(error)) throw error;
       deps.log.error(
         { orderKey, requestId, err: error },
         'order failed as undetermined: the engine cannot decide it',
@@ -173,7 +173,7 @@ export const assemble = async (
 };
 
 /** Whether an engine error is permanent, so that retrying the order cannot help. */
-const isLasting = (error: unknown): boolean =>
+const isPermanent = (error: unknown): boolean =>
   error instanceof UndecidableOrder ||
   error instanceof DecisionFailure ||
   (error instanceof Problem && error.type === 'too-much-work');

@@ -50,7 +50,7 @@ export const decideOrder = async (
   { decisions, client, signal }: EngineDeps,
   facts: DecisionFacts,
 ): Promise<OrderDecision> => {
-  const order = { ...facts, idOf: remembering(facts.idOf) };
+  const order = { ...facts, idOf: memoized(facts.idOf) };
   const decide: Decide = (input) => decisions.decide(client, input, signal);
   const parties = await Promise.all(order.facts.parties.map((party) => decideParty(decide, order, party)));
   const decisive = decidingParty(parties.map(({ verdict }) => verdict));
@@ -60,7 +60,7 @@ export const decideOrder = async (
 };
 
 /** Memoises person ids: each is a keyed hash, and one decision looks up a person many times. */
-const remembering = (idOf: PersonIds): PersonIds => {
+const memoized = (idOf: PersonIds): PersonIds => {
   const known = new Map<string, string>();
   return (document) => {
     const id = known.get(document) ?? idOf(document);
@@ -76,8 +76,8 @@ const remembering = (idOf: PersonIds): PersonIds => {
 const waitOf = (facts: OrderFacts, parties: readonly PartyDecision[]): OrderDecision['wait'] => {
   const [partner] = facts.missing;
   if (partner) return { reason: 'waiting_partner', partner };
-  const sourceAway = parties.some(({ reasons }) => reasons.includes('source_unavailable'));
-  return sourceAway
+  const isSourceUnavailable = parties.some(({ reasons }) => reasons.includes('source_unavailable'));
+  return isSourceUnavailable
     ? { reason: 'waiting_partner', partner: 'powers' }
     : { reason: 'needs_review', partner: null };
 };

@@ -133,7 +133,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
   const late = delay(contactGraceMs, null, { ref: false });
   const isStored = powers.some((found) => typeof found === 'object' && found?.grantors);
   const waits = deps.waitsForContacts || (isStored && deps.partners.storesPeople);
-  const [told, named] = await Promise.all([
+  const [foundContacts, named] = await Promise.all([
     waits ? contacts : Promise.race([contacts, late]),
     Promise.race([names, late]),
   ]);
@@ -153,7 +153,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
       approvals: approvalsFor(order, approvals?.[party.document]),
     })),
     records,
-    contacts: new Map<string, PersonContact>([...(told ?? []), ...(records ?? [])]),
+    contacts: new Map<string, PersonContact>([...(foundContacts ?? []), ...(records ?? [])]),
     names: named ?? new Map(),
     missing,
     evidence,

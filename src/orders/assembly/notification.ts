@@ -95,7 +95,7 @@ export const noticesOf = (
 /** An unsent notification, as returned by `pendingNoticesSql` and `reminderSql`. */
 type PendingNotice = Omit<Notice, 'reason'> & { reason: string | null };
 
-const owedColumns = `destinatario AS "to", modelo AS template, motivo AS reason,
+const pendingColumns = `destinatario AS "to", modelo AS template, motivo AS reason,
   json_build_object('document', documento, 'name', coalesce(nome, destinatario), 'email', email, 'phone', telefone)
     AS recipient`;
 
@@ -119,7 +119,7 @@ const pendingNoticesSql = prepared(
        AND (e.parametros->>'notifyParticipants')::boolean
      ORDER BY p.pessoa_id, p.parte
    )
-   SELECT ${owedColumns} FROM (
+   SELECT ${pendingColumns} FROM (
      SELECT * FROM devidas
      UNION ALL
      SELECT area_id, '${areaRecipient}', 'order_refused', NULL, area_id, parametros->>'refusalEmail', NULL, motivo_falha
@@ -135,7 +135,7 @@ const pendingNoticesSql = prepared(
  * may have changed since it was queued.
  */
 const reminderSql = `
-  SELECT ${owedColumns} FROM (
+  SELECT ${pendingColumns} FROM (
     SELECT DISTINCT ON (p.pessoa_id) e.area_id, p.pessoa_id AS destinatario, $2 AS modelo, p.documento, p.nome, p.email,
       p.telefone, e.motivo_falha AS motivo
     FROM envelopes e JOIN participantes p USING (envelope_id)
@@ -149,7 +149,7 @@ const reminderSql = `
 const laterRound = ({ reminder, ended }: NotificationJob): Reminder | undefined =>
   ended ? { round: endRound, template: ended, people: [] } : reminder;
 
-const readOwed = async (db: Pool, job: NotificationJob): Promise<PendingNotice[]> => {
+const readPendingNotices = async (db: Pool, job: NotificationJob): Promise<PendingNotice[]> => {
   const later = laterRound(job);
   const { rows } = later
     ? await db.query<PendingNotice>(reminderSql, [job.orderKey, later.template, later.people, later.round])
@@ -220,7 +220,7 @@ const sentSql = prepared(
    ON CONFLICT DO NOTHING`,
 );
 
-const noteSent = batched<Pool, Sent, void>(async (db, orders) => {
+const recordSent = batched<Pool, Sent, void>(async (db, orders) => {
   const rows = orders.flatMap(({ orderKey, round, sent, at }) =>
     sent.map((notice) => ({ ...notice, orderKey, round, at })),
   );
@@ -301,12 +301,12 @@ export const notifyParticipants = async (
   const { orderKey, requestId } = job;
   await deps.reached?.('notification-started');
   const call = { requestId, signal };
-  let owed = await readOwed(deps.db, job);
-  if (await learnContacts(deps, orderKey, owed, call)) owed = await readOwed(deps.db, job);
-  const order = owed.length > 0 && (await readNotifiedOrder(deps.db, orderKey));
+  let pending = await readPendingNotices(deps.db, job);
+  if (await learnContacts(deps, orderKey, pending, call)) pending = await readPendingNotices(deps.db, job);
+  const order = pending.length > 0 && (await readNotifiedOrder(deps.db, orderKey));
   if (!order) return;
   // Omit a null `reason`: a retry must send the same body, or the partner rejects its idempotency key.
-  const notices = owed.map(({ reason, ...notice }) => (reason === null ? notice : { ...notice, reason }));
+  const notices = pending.map(({ reason, ...notice }) => (reason === null ? notice : { ...notice, reason }));
   for (const { to } of notices.filter((notice) => !isReachable(notice)))
     deps.log.warn({ orderKey, person: to }, 'participant has no contact details and was not notified');
   const round = laterRound(job)?.round ?? 0;
@@ -327,13 +327,13 @@ const send = async (
   const { orderKey, areaId, redecided, terms } = order;
   // An idempotency key must always have the same body. A new decision has a different text, so it gets new
   // keys. Release 0.2 may already have sent an order's first round without a text.
-  const again = `${round === 0 ? '' : `:${round === endRound ? 'ended' : round}`}${redecided === 0 ? '' : `:d${redecided}`}`;
+  const keySuffix = `${round === 0 ? '' : `:${round === endRound ? 'ended' : round}`}${redecided === 0 ? '' : `:d${redecided}`}`;
   const notices =
-    again === '' && terms.powerName === undefined ? bare : await withMessages(deps, order, bare, call);
+    keySuffix === '' && terms.powerName === undefined ? bare : await withMessages(deps, order, bare, call);
   const answers = await Promise.allSettled(
     notices.map(({ to, ...notice }) =>
       partners.notify(
-        { ...notice, idempotencyKey: `${orderKey}:${to}${again}`, orderKey, areaId },
+        { ...notice, idempotencyKey: `${orderKey}:${to}${keySuffix}`, orderKey, areaId },
         { ...call, account: { areaId, flow: 'notification' } },
       ),
     ),
@@ -343,7 +343,7 @@ const send = async (
     const answer = answers[index];
     return answer?.status === 'fulfilled' ? [{ ...notice, ...answer.value.value }] : [];
   });
-  if (sent.length > 0) await noteSent(db, { orderKey, round, sent, at: clock() });
+  if (sent.length > 0) await recordSent(db, { orderKey, round, sent, at: clock() });
   await reached?.('notification-noted');
   return { refused: answers.find((outcome) => outcome.status === 'rejected') };
 };
@@ -352,10 +352,10 @@ const send = async (
 const learnContacts = async (
   { db, partners }: NotificationDeps,
   orderKey: string,
-  owed: readonly PendingNotice[],
+  pending: readonly PendingNotice[],
   call: Call,
 ): Promise<boolean> => {
-  const documents = owed
+  const documents = pending
     .flatMap((notice) => (isReachable(notice) ? [] : (notice.recipient.document ?? [])))
     .sort();
   if (documents.length === 0) return false;

@@ -10,7 +10,7 @@ import type { checkedOrdersSchema } from '../view/desk-schema.ts';
 import { checkOrder } from './check-order.ts';
 
 /** Number of batch rows processed concurrently. Kept low, because the partners also serve other clients. */
-const atOnce = 4;
+const concurrency = 4;
 
 export type CheckedRow = z.output<typeof checkedOrdersSchema>['items'][number];
 
@@ -20,7 +20,7 @@ export const checkOrders = (
   reader: Reader,
   orders: readonly unknown[],
 ): Promise<CheckedRow[]> =>
-  mapSettled(orders, atOnce, async (order): Promise<CheckedRow> => {
+  mapSettled(orders, concurrency, async (order): Promise<CheckedRow> => {
     try {
       const { parties, ...decided } = await simulateOrder(deps, reader, order);
       const [requester] = parties;
@@ -62,7 +62,7 @@ export const placeOrders = async (
   const now = deps.clock();
   if (!(await previousResponse(deps.db, key, now))) {
     const violations = (
-      await mapSettled([...orders.entries()], atOnce, ([row, order]) =>
+      await mapSettled([...orders.entries()], concurrency, ([row, order]) =>
         violationsOf(deps, caller, order, row),
       )
     ).flat();
@@ -74,7 +74,7 @@ export const placeOrders = async (
     // orders.
     await storeResponse(deps.db, key, { status: 201, location: '', body: '' }, now);
   }
-  return mapSettled([...orders.entries()], atOnce, async ([row, order]) => {
+  return mapSettled([...orders.entries()], concurrency, async ([row, order]) => {
     const placed = await placeOrder(deps, caller, order, keyOfRow(idempotencyKey, row));
     return { orderKey: placed.location.slice('/v1/orders/'.length), replayed: placed.replayed };
   });

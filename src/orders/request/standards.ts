@@ -132,12 +132,12 @@ const checkCompanies = (
   refuse: Refuse,
 ): void => {
   const known = new Set(companies.map(({ document }) => document));
-  const told = new Set<string>();
+  const seen = new Set<string>();
   representatives.forEach(({ party = requester.document, document }, index) => {
     if (!known.has(party)) refuse(`/representatives/${index}/party`, 'expected a company of this order');
-    if (told.has(`${party} ${document}`))
+    if (seen.has(`${party} ${document}`))
       refuse(`/representatives/${index}/document`, 'expected each representative of a company once');
-    told.add(`${party} ${document}`);
+    seen.add(`${party} ${document}`);
   });
   const signed = new Set<string>();
   signing.forEach(({ party = requester.document }, index) => {

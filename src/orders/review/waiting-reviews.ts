@@ -13,7 +13,7 @@ import { bindResolutions, orderInDoubt } from './review-order.ts';
 
 export type WaitingReviews = z.output<typeof waitingReviewsSchema>;
 
-const most = 100;
+const maxListed = 100;
 
 /** Returns the orders that are waiting for a review, earliest deadline first, and their total count. */
 export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal): Promise<WaitingReviews> => {
@@ -32,7 +32,7 @@ export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal)
      FROM (
        SELECT *, count(*) OVER ()::int AS total FROM envelopes
        WHERE motivo_espera IS NOT NULL AND motivo_espera = 'needs_review' AND ($1::text[] IS NULL OR area_id = ANY ($1))
-       ORDER BY prazo_decisao, envelope_id LIMIT ${most}
+       ORDER BY prazo_decisao, envelope_id LIMIT ${maxListed}
      ) e ORDER BY e.prazo_decisao, e.envelope_id`,
     [visibleAreas(principal)],
   );

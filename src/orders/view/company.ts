@@ -12,10 +12,10 @@ import { findCompanies, newestOfCompanySql, readSearchTerms } from './search.ts'
 type Found = z.output<typeof searchSchema>;
 export type CompanyView = Found['companies'][number];
 
-const mostCounted = 1_000;
+const maxCounted = 1_000;
 
 const ordersOf = `(SELECT count(*)::int FROM (SELECT FROM envelopes e WHERE e.requisitante_id = c.cnpj
-    AND ($2::text[] IS NULL OR e.area_id = ANY ($2)) LIMIT ${mostCounted}) o)`;
+    AND ($2::text[] IS NULL OR e.area_id = ANY ($2)) LIMIT ${maxCounted}) o)`;
 
 /**
  * Returns a company's name and latest order, for a form in which a full CNPJ was entered. The name comes from
@@ -40,7 +40,7 @@ export const readCompany = async (
   return { ...(rows[0] ?? { document, name: null, orders: 0 }), last: orders[0] ?? null };
 };
 
-const most = 5;
+const maxResults = 5;
 
 /**
  * Type-ahead search for companies (most recent order first) and orders. Returns only companies that have an
@@ -60,11 +60,11 @@ export const search = async (
          SELECT c.cnpj, n.envelope_id FROM unnest($1::text[]) AS c (cnpj), LATERAL (${newestOfCompanySql(
            { conditions: 'true', areas: areas && '$2' },
            '1',
-         )}) n ORDER BY n.envelope_id DESC LIMIT ${most}
+         )}) n ORDER BY n.envelope_id DESC LIMIT ${maxResults}
        ) c LEFT JOIN empresas e USING (cnpj) ORDER BY c.envelope_id DESC`,
       [found.documents, areas],
     ),
-    listOrders(db, { areas, text, limit: most }),
+    listOrders(db, { areas, text, limit: maxResults }),
   ]);
   return { companies, orders };
 };

@@ -22,7 +22,7 @@ const changing = [
 ];
 
 /** Maximum changes sent individually in one poll. Beyond this, clients are only told that there are many. */
-const most = 100;
+const maxChanges = 100;
 
 /**
  * Live topic that emits the summaries of changed orders. Changes are read from the audit trail, which records
@@ -38,12 +38,12 @@ export const liveOrders: LiveTopic = {
          WHERE transacao >= ($1::bigint << 48) + pg_snapshot_xmin($2::pg_snapshot)::text::bigint
            AND ${writtenSinceSql('trilha_auditoria.xmin', '$2')}
            AND acao = ANY ($3) AND ($4::text[] IS NULL OR area_id = ANY ($4))
-         ORDER BY transacao, sequencia LIMIT ${most + 1}
+         ORDER BY transacao, sequencia LIMIT ${maxChanges + 1}
        ) t JOIN envelopes e ON e.envelope_id = t.recurso COLLATE "C"
        ORDER BY t.transacao, t.sequencia`,
       [epoch, snapshot, changing, visibleAreas(principal)],
     );
-    if (rows.length > most) return 'many';
+    if (rows.length > maxChanges) return 'many';
     return rows.map((row) => ({
       event: 'order',
       data: {
