@@ -83,11 +83,11 @@ describe('the verdict of a stored mandate', () => {
   });
 });
 
-describe('a clause in words beside a general rule', () => {
+describe('a free-text clause next to a general rule', () => {
   it.each([
     [{ outcome: 'does_not_apply' }, 'A B'],
     [{ outcome: 'applies', alternatives: [{ id: 'a', requires: [{ group: 'diretor', min: 2 }] }] }, 'AB'],
-  ])('is settled by one answer: %j', async (answer, expected) => {
+  ])('resolves a free-text clause with one review answer: %j', async (answer, expected) => {
     const { orderKey } = await place(withClause);
     const settlements = [{ kind: 'rule', party: 0, rule: 'regra-2', ...answer }];
     await post(
@@ -103,7 +103,7 @@ describe('a clause in words beside a general rule', () => {
 });
 
 describe('a limit per period', () => {
-  it('is shared with subsidiaries and branches', async () => {
+  it('shares a period limit with subsidiaries and branches', async () => {
     expect(await outcome(subsidiary, reais(60))).toBe('P');
     expect(await outcome(branchOf(limited), reais(30))).toBe('P');
     expect((await place(subsidiary, reais(10.01))).verdict).toBe('no_quorum');
@@ -111,12 +111,12 @@ describe('a limit per period', () => {
     expect(await outcome(limited, reais(10))).toBe('P');
   });
 
-  it("of a template is shared with the attorney's sub-delegate", async () => {
+  it("shares a template's period limit with the attorney's sub-delegate", async () => {
     expect(await outcome(limitedByTemplate, { signers: [cpf('S')] })).toBe('P S');
     expect(await outcome(limitedByTemplate, reais(50.01))).toBe('no_grouping');
   });
 
-  it('counts the orders from before it was entered, except withdrawn ones', async () => {
+  it('counts orders placed before the limit was entered, except withdrawn ones', async () => {
     await place(limitedLater, reais(30));
     await place(limitedLater, { ...reais(30), signers: [cpf('S')] });
     await post(`/${(await place(limitedLater)).orderKey}/withdraw`, { reason: 'Cliente desistiu.' });
@@ -128,7 +128,7 @@ describe('a limit per period', () => {
     expect(await outcome(limitedLater, reais(40))).toBe('P S');
   });
 
-  it('is released when others complete the order, and kept when its holder signs', async () => {
+  it('releases a limit when others complete the order, and keeps it charged when its holder signs', async () => {
     const sign = async (letter: string) => {
       const order = await place(idle);
       const signatures = [{ document: cpf(letter), signedAt: new Date().toISOString() }];
@@ -138,13 +138,13 @@ describe('a limit per period', () => {
     expect([await sign('A'), await sign('P'), await sign('A')]).toEqual(['A P', 'A P', 'A']);
   });
 
-  it("is not used by an act under the same person's other grant", async () => {
+  it("does not charge a limit for an act under the same person's other grant", async () => {
     expect(await outcome(twoRoles, large)).toBe('AP');
     expect(await outcome(twoRoles)).toBe('P');
   });
 });
 
-describe('what an order says', () => {
+describe('order details from stored mandates', () => {
   it('does not enable people whose term ended, and omits those who left long ago', async () => {
     const { parties, orderKey } = await place(withFormer);
     expect(parties[0]?.people.map(({ name, enabled }) => [name, enabled]).sort()).toEqual([
@@ -156,7 +156,7 @@ describe('what an order says', () => {
     expect(JSON.stringify(rows)).not.toContain(cpf('P'));
   });
 
-  it('describes a company that nobody entered as unknown', async () => {
+  it('reports a company that is not stored as unknown', async () => {
     expect(await place(cnpjNumber(999))).toMatchObject({
       failureReason: 'no_representatives',
       presentation: { headline: 'A empresa não está cadastrada' },
@@ -178,7 +178,7 @@ describe("an area's settings", () => {
   const area = { id: 'JUR01', name: 'Jurídico', notify: false };
   afterAll(() => desk.apply({ areas: [area] }));
 
-  it("name the guarantor's power", async () => {
+  it('uses the guarantor power that the area names', async () => {
     await desk.apply({ areas: [{ ...area, guarantorPower: 'sell_asset' }] });
     expect(await outcome(borrower, asGuarantor(forbidsGuarantees))).toBe('G');
     await expect(desk.apply({ areas: [{ ...area, guarantorPower: 'typo' }] })).rejects.toThrow(
@@ -186,7 +186,7 @@ describe("an area's settings", () => {
     );
   });
 
-  it("send a guarantor to review, and are named, if the domains lack the guarantor's power", async () => {
+  it('sends a guarantor to review, and names the setting, if its power is not in the reference data', async () => {
     // Keys are not checked where a partner system defines them.
     const entry = { kind: 'areas' as const, content: { ...area, guarantorPower: 'avalizar' } };
     const change = {
@@ -203,7 +203,7 @@ describe("an area's settings", () => {
     expect(order.presentation.headline).toContain('guarantorPower');
   });
 
-  it('have a maximum that a loan without an amount does not pass', async () => {
+  it("does not let a loan without an amount bypass the area's maximum", async () => {
     await desk.apply({ areas: [{ ...area, maxAmount: '1000.00' }] });
     const order = {
       areaId: 'JUR01',
@@ -218,13 +218,13 @@ describe("an area's settings", () => {
 });
 
 describe('warnings', () => {
-  it('are findings of the preview', async () => {
+  it('reports warnings as findings in the preview', async () => {
     const stored = companies.find(({ cnpj }) => cnpj === refused);
     const { stdout } = await desk.apply({ companies: [{ ...stored, name: 'Outra' }] }, '--dry-run');
     expect(stdout).toContain('warning: rules[1]: another rule of Outra admits the same signers');
   });
 
-  it('name the stored companies for doctor', async () => {
+  it('lists the stored companies that have warnings, for the doctor command', async () => {
     const { companies: found } = await findWarnings(desk.db, new Date());
     expect(found).toContainEqual({ cnpj: refused, name: `Empresa ${refused}`, codes: ['needs_binds'] });
     expect(found.map(({ cnpj }) => cnpj)).not.toContain(borrower);
@@ -235,5 +235,5 @@ describe('warnings', () => {
     `this clause sends orders of Empresa ${withClause} to review`,
     'names the role "Diretora"; it counts as "diretor" only for "all" and "majority"',
     'has no current holder',
-  ])('apply says: %s', (text) => expect(warnings).toContain(text));
+  ])('warns on apply: %s', (text) => expect(warnings).toContain(text));
 });

@@ -36,7 +36,7 @@ const newcomer = {
 describe('the first record of a company', () => {
   const { cnpj } = demo('joint').company;
 
-  it("is compared with the partner's signers", async () => {
+  it("compares a company's first record with the partner's signers", async () => {
     const [preview] = (await propose({ companies: [{ ...newcomer, cnpj }] }, await person('ana', 'CRD02')))
       .records;
     expect(preview).toMatchObject({ comparedWith: 'source', gains: ['Nuno Reis'], isWhole: true });
@@ -44,7 +44,7 @@ describe('the first record of a company', () => {
     expect(preview.findings[0].code).toBe('replaces_source');
   });
 
-  it('replaces nothing if the partner does not know the company', async () => {
+  it('reports that a first record replaces nothing if the partner does not know the company', async () => {
     const change = await propose(
       { companies: [{ ...newcomer, cnpj: cnpjNumber(1) }] },
       await person('ana', 'CRD02'),
@@ -52,7 +52,7 @@ describe('the first record of a company', () => {
     expect(change.records[0]).toMatchObject({ comparedWith: 'nothing', loses: [], findings: [] });
   });
 
-  it('is reported as not compared if the partner does not answer, and as unused if orders do not read it', async () => {
+  it('reports a first record as not compared if the partner is down, and as unused if orders do not read it', async () => {
     const dryRun = async (env: object) =>
       (
         await runCommand(registerMandates, ['mandates', 'apply', '-', '--dry-run'], {
@@ -65,7 +65,7 @@ describe('the first record of a company', () => {
     expect(await dryRun({})).toContain('will not read this record');
   });
 
-  it("is listed when its author's access is withdrawn", async () => {
+  it("lists a pending change when its author's access is withdrawn", async () => {
     const { id } = await propose(
       { companies: [{ ...newcomer, cnpj: cnpjNumber(2) }] },
       await person('caio', 'CRD02'),
@@ -77,7 +77,7 @@ describe('the first record of a company', () => {
 });
 
 describe('a change of an area', () => {
-  it("lists the partner's parameters that it drops, and needs an approver from outside", async () => {
+  it('lists the partner parameters that an area change drops, and requires an outside approver', async () => {
     const change = await propose(
       { areas: [{ id: 'CRD02', name: 'Outro nome' }] },
       await person('ana', 'CRD02'),
@@ -118,7 +118,7 @@ describe('a change of an area', () => {
     [{ product: 'outro' }, true],
     [{ maxAmount: '999.00', evidenceRetentionDays: 4000, active: false, minGuarantors: 1 }, false],
     [{ name: 'Outro nome' }, false],
-  ])('%j loosens it: %s', async (edit, loosens) => {
+  ])('classifies the area change %j as loosening: %s', async (edit, loosens) => {
     await desk.apply({ areas: [area] });
     const change = await propose({ areas: [{ ...area, ...edit }] }, await person('ana', 'JUR01'));
     expect(change.records[0].parameters.map(({ name }) => name).sort()).toEqual(Object.keys(edit).sort());

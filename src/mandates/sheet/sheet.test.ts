@@ -50,7 +50,7 @@ describe('a row for a person with several terms', () => {
     ]);
   });
 
-  it('takes an extended term only if no regular term is in force', async () => {
+  it('matches an extended term only if no regular term is in force', async () => {
     const stays = { ...expired, afterTerm: 'stays' };
     expect(await imported([older, stays], ['alçada', '500'])).toEqual([older, { ...stays, upTo }]);
     expect(await imported([stays, current], ['alçada', '500'])).toEqual([stays, { ...current, upTo }]);
@@ -67,7 +67,7 @@ describe('a row for a person with several terms', () => {
     ]);
   });
 
-  it('takes the term that the other rows leave', async () => {
+  it('matches the term that the other rows leave unmatched', async () => {
     const rows = ['desde,até', '13/02/2015,30/06/2020', '01/07/2020,31/12/2088'];
     expect(await imported([{ ...current, upTo }, expired], rows)).toEqual([
       { ...ana, from: '2020-07-01', until: '2088-12-31', upTo },
@@ -79,14 +79,14 @@ describe('a row for a person with several terms', () => {
     ['no term is in force', [expired, future], ['alçada', '500']],
     ['another row fits the same terms', [expired, current], ['alçada', '500', '600']],
     ['its own term has ended', [expired, current], ['desde,até', '13/02/2015,30/06/2020']],
-  ])('is refused if %s', async (_, people, rows) => {
+  ])('rejects an ambiguous row if %s', async (_, people, rows) => {
     await expect(imported(people, rows)).rejects.toThrow(
       /^a\.csv, line 2: the row matches 2 stored terms .*2015-01-01 to 2019-12-31.*"desde" and "até"/,
     );
   });
 });
 
-describe('the looks of a sheet', () => {
+describe('spreadsheet layout', () => {
   const directors = [
     { cpf: '90000030163', name: 'Helena Prado' },
     { cpf: '90000030244', name: 'Otávio Lins' },

@@ -15,7 +15,7 @@ const directedBy = (...cpfs: string[]) =>
     [{ power: '*', signers: [{ diretor: 1 }] }],
   );
 
-it('heeds a death at the people partner of somebody whom a stored company lists', async () => {
+it('applies a death reported by the people partner to a stored company representative', async () => {
   const { cnpj } = await directedBy(cpfOfPerson('deceased'));
   expect((await desk.orderFor(cnpj)).waiting?.reason).toBe('needs_review');
 });
@@ -27,7 +27,7 @@ it("reads the partner's civil record of a guarantor who is also a stored directo
   expect(combinationsOf(order, 1)).toEqual(['Diretor 1 + Paula Salles']);
 });
 
-it('decides while the people partner is down, but signs only when it has answered', async () => {
+it('decides while the people partner is down, but completes signing only once it responds', async () => {
   const document = cpfOfPerson('somebody');
   const { cnpj } = await directedBy(document);
   desk.sandbox.faults.add({ partner: 'people', kind: 'wrong_shape' });

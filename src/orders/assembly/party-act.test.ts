@@ -43,7 +43,7 @@ describe('a missing amount with declared rules of version 1', () => {
     decide(withMissingAmountOpen({ ...input, rules }, orderWith({ consultsPowers: false }), guarantor))
       .verdict;
 
-  it('passes no ceiling, and keeps the counting of that version', () => {
+  it('does not let a missing amount bypass a ceiling, and keeps version 1 counting', () => {
     expect(verdictUnder([{ ...rule, band: { maxCents: 100 } }])).toBe('no_quorum');
     expect(verdictUnder([{ ...rule, band: { minCents: 100 } }])).toBe('quorum');
   });

@@ -117,7 +117,7 @@ it("asks a guarantor's spouse again when a mistaken death is corrected", async (
   expect(combinationsOf(await desk.read(order), 1)).toEqual(['G + H']);
 });
 
-it('reopens an order on hold when another one releases their limit', async () => {
+it('reopens an order on hold when another order releases the limit it needs', async () => {
   const limited = (upTo: string) => [representative('A', 'diretor', { limits: [{ per: 'year', upTo }] })];
   const company = await desk.company(limited('250000.00'), [alone]);
   const [kept, withdrawn] = [await desk.orderFor(company.cnpj), await desk.orderFor(company.cnpj)];

@@ -42,8 +42,8 @@ const withSecondOverLimit = async (others: object[], rules: object[] = anyOne) =
   return { company, first, second };
 };
 
-describe('the use of a limit', () => {
-  it('includes a newer order that was signed before the limit was entered', async () => {
+describe('period limit usage', () => {
+  it('counts a newer order that was signed before the limit was entered', async () => {
     const company = await desk.company([a], anyOne);
     const [older, newer] = [await place(company), await place(company)];
     await desk.sign(newer, 'A');
@@ -53,14 +53,14 @@ describe('the use of a limit', () => {
     expect((await desk.read(newer)).signing?.contradictedAt).toBeNull();
   });
 
-  it('includes the signature of somebody whom only an earlier decision asked', async () => {
+  it('counts the signature of someone who was a signer only in an earlier decision', async () => {
     const { company, first, second } = await withSecondOverLimit([b]);
     await withdraw(first);
     expect((await desk.sign(second, 'A')).signingState).toBe('signed');
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 
-  it('includes later orders for a signer whose limit the order never reserved', async () => {
+  it('counts later orders for a signer whose limit the order never reserved', async () => {
     const company = await desk.company([a, limitedB], anyOne);
     const onlyA = { signers: [cpfOfLetter('A')] };
     const [first, second] = [await place(company, onlyA), await place(company)];
@@ -70,7 +70,7 @@ describe('the use of a limit', () => {
     expect((await desk.sign(second, 'A')).signing?.signatures).toMatchObject([{ reason: 'no_power' }]);
   });
 
-  it('is read again for the signature that would complete an order', async () => {
+  it('reads the usage again for the signature that would complete an order', async () => {
     const { company, first, second } = await withSecondOverLimit(
       [b],
       [{ power: '*', signers: [{ diretor: 2 }] }],
@@ -83,7 +83,7 @@ describe('the use of a limit', () => {
     expect((await desk.sign(second, 'B')).signingState).toBe('awaiting_signatures');
   });
 
-  it("stays with a delegator whose sub-delegate's signature is reported after their removal", async () => {
+  it("keeps charging a delegator whose sub-delegate's signature is reported after their removal", async () => {
     const attorney = representative('P', 'procurador', limit());
     const delegate = representative('S', 'procurador', {
       delegatedBy: { cpf: attorney.cpf, role: 'procurador' },
@@ -99,7 +99,7 @@ describe('the use of a limit', () => {
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 
-  it('includes a late signature from before the limit was entered', async () => {
+  it('counts a late-reported signature made before the limit was entered', async () => {
     const company = await desk.company([a, b], anyOne);
     const order = await place(company);
     const signedAt = new Date();
@@ -137,14 +137,14 @@ describe('an order on hold for a limit that it never reserved', () => {
   it.each([
     ['no_quorum', []],
     ['needs_review', [{ ...b, reservations: ['Só com anuência dos sócios'] }]],
-  ])('reopens from %s when the limit is released', async (reason, others) => {
+  ])('reopens the order from %s when the limit is released', async (reason, others) => {
     const { first, second } = await withSecondOverLimit(others);
     expect(await holdOf(second)).toBe(reason);
     await withdraw(first);
     expect(await holdOf(second)).toBeNull();
   });
 
-  it('reopens when somebody else signs the order that used the limit', async () => {
+  it('reopens the order when someone else signs the order that used the limit', async () => {
     const company = await desk.company([limitedA, b], anyOne);
     const [first, second] = [await place(company), await place(company)];
     const signedAt = new Date();
@@ -155,7 +155,7 @@ describe('an order on hold for a limit that it never reserved', () => {
     expect(await holdOf(second)).toBeNull();
   });
 
-  it('is checked again at midnight, when a new period may begin', async () => {
+  it('rechecks the order at midnight, when a new period may begin', async () => {
     const { second } = await withSecondOverLimit([]);
     const { rows } = await desk.db.query('SELECT tentar_em FROM reconferencias WHERE envelope_id = $1', [
       second.orderKey,

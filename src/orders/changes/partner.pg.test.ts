@@ -84,7 +84,7 @@ it('a change that does not concern the signer needs no review', async () => {
   expect((await desk.sign(order, 'P')).signingState).toBe('signed');
 });
 
-it('a last day before the signature settles it without an event', async () => {
+it('rejects a signature made after the last day of the term, even without a change event', async () => {
   const order = await place();
   serve(order, { P: '2026-01-01', ...Q });
   const after = await desk.sign(order, 'P');

@@ -54,13 +54,13 @@ const firstPage = async ({ orderKey }: OrderView): Promise<string> => {
   return pagesOf(Buffer.from(await response.arrayBuffer()))[0] ?? '';
 };
 
-describe('a signature made after a change does not count', () => {
+describe('signatures made after a mandate change', () => {
   it.each<[string, object, string]>([
     ["the attorney's term ended", { people: [A, B, revoked] }, 'P'],
     ['the attorney was removed', { people: [A, B] }, 'P'],
     ['the attorney lost access', { people: [A, B, { ...P, access: false }] }, 'P'],
     ['the company was closed', { active: false }, 'A'],
-  ])('%s', async (_, change, signer) => {
+  ])('does not count a later signature: %s', async (_, change, signer) => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({ ...company, ...change });
@@ -68,7 +68,7 @@ describe('a signature made after a change does not count', () => {
     expect([after.signingState, reasonsOf(after)]).toEqual(['awaiting_signatures', ['no_power']]);
   });
 
-  it('the term ended in a holding, and the order is of a branch of the subsidiary', async () => {
+  it("does not count a signature for a subsidiary's branch after the term ended in the holding", async () => {
     const holding = await usual();
     const child = await desk.company(
       [{ cnpj: holding.cnpj, name: 'H', role: 'sócia' }],
@@ -80,7 +80,7 @@ describe('a signature made after a change does not count', () => {
     expect(reasonsOf(await desk.sign(order, 'P'))).toEqual(['no_power']);
   });
 
-  it('while a clause in words is unread, unless the reviewer finds that it names the signer', async () => {
+  it('does not count a signature under an unread clause, unless the reviewer finds that it names the signer', async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     const clause = { power: '*', review: true, text: 'Conforme o acordo de sócios.' };
@@ -91,7 +91,7 @@ describe('a signature made after a change does not count', () => {
     expect((await desk.read(order)).hold).toBeNull();
   });
 
-  it('the head office of a branch with its own record was closed', async () => {
+  it('does not count a signature for a branch with its own record after its head office was closed', async () => {
     const headOffice = await attorneyOnly();
     const cnpj = cnpjOf(`${headOffice.cnpj.slice(0, 8)}0002`);
     await desk.store({ ...headOffice, cnpj });
@@ -101,7 +101,7 @@ describe('a signature made after a change does not count', () => {
     expect(reasonsOf(await desk.sign(order, 'P'))).toEqual(['no_power']);
   });
 
-  it('the board refused', async () => {
+  it('does not count a signature made after the board refused', async () => {
     const approvals = [{ fact: 'conselho' }];
     const company = await desk.company([A], [{ ...rule({ diretor: 1 }), needs: ['conselho'] }], {
       approvals,
@@ -113,7 +113,7 @@ describe('a signature made after a change does not count', () => {
     expect(reasonsOf(after)).toEqual(['no_power']);
   });
 
-  it('also if it is reported after a later `revalidate`', async () => {
+  it('does not count a later signature that is reported after a `revalidate`', async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({ ...company, people: [A, B] });
@@ -122,7 +122,7 @@ describe('a signature made after a change does not count', () => {
     expect(reasonsOf(await desk.sign(order, 'P', signedAt))).toEqual(['no_power']);
   });
 
-  it('also if the new decision needs a review, which then reopens the order', async () => {
+  it('does not count a later signature if the new decision needs a review, which then reopens the order', async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({
@@ -155,8 +155,8 @@ describe('a signature made after a change does not count', () => {
   });
 });
 
-describe('an open order follows a change', () => {
-  it('in its page, PDF, public check and reminders, after the approver has seen it', async () => {
+describe('open orders after a mandate change', () => {
+  it('updates the page, PDF, public check and reminders of an order that the approver was shown', async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj, { contractId: 'CCB-7' });
     await notified(desk, order.orderKey, 'signature_requested', 3);
@@ -190,7 +190,7 @@ describe('an open order follows a change', () => {
     if (hasPoppler) expect(await firstPage(order)).toContain('A e B assinam');
   });
 
-  it('goes on hold after a mistyped change, and reopens with its signature after the correction', async () => {
+  it('holds an order after a mistyped change, and reopens it with its signature after the correction', async () => {
     const company = await desk.company([A, B], [rule({ diretor: 2 })]);
     const order = await desk.orderFor(company.cnpj);
     await desk.sign(order, 'A');
@@ -210,7 +210,7 @@ describe('an open order follows a change', () => {
     expect(await desk.messagesOf(order)).toEqual(['quorum_decided', 'held', 'redecided', 'signed']);
   });
 
-  it('is signed by a correction if the other signer signed meanwhile', async () => {
+  it('completes an order on a correction if the other signer signed meanwhile', async () => {
     const company = await desk.company([A, B], [rule({ diretor: 2 })]);
     const order = await desk.orderFor(company.cnpj);
     await desk.sign(order, 'A');
@@ -220,7 +220,7 @@ describe('an open order follows a change', () => {
     expect(await desk.read(order)).toMatchObject({ signingState: 'signed', hold: null, verdict: 'quorum' });
   });
 
-  it('is not signed by a rule that is relaxed after a signature', async () => {
+  it('does not complete an order because a rule was relaxed after a signature', async () => {
     const company = await desk.company([A, B], [rule({ diretor: 2 })]);
     const order = await desk.orderFor(company.cnpj);
     await desk.sign(order, 'A');
@@ -229,7 +229,7 @@ describe('an open order follows a change', () => {
     expect((await desk.sign(order, 'A')).signingState).toBe('signed');
   });
 
-  it('keeps its decision if nothing that decided it differs', async () => {
+  it('keeps the decision if none of its inputs changed', async () => {
     const company = await attorneyOnly();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({ ...company, people: [{ ...P, email: 'new@empresa.example' }] });
@@ -238,7 +238,7 @@ describe('an open order follows a change', () => {
     expect(after.parties[0]?.people[0]?.email).toMatch(/^n/);
   });
 
-  it("of a guarantor, or of a signer's own record", async () => {
+  it("follows a change to a guarantor's or a signer's own record", async () => {
     const [requester, guarantor] = [
       await usual(),
       await desk.company([p('G', 'diretor')], [rule({ diretor: 1 })]),
@@ -255,7 +255,7 @@ describe('an open order follows a change', () => {
     });
   });
 
-  it('while it waits for its first review', async () => {
+  it('follows a change while the order waits for its first review', async () => {
     const company = await desk.company([A], [{ ...rule({ diretor: 1 }), needs: ['conselho'] }]);
     const { orderKey, verdict } = await desk.orderFor(company.cnpj);
     expect(verdict).toBe('undetermined');
@@ -263,7 +263,7 @@ describe('an open order follows a change', () => {
     await desk.until(orderKey, (order) => order.verdict === 'quorum', { as: await desk.own() });
   });
 
-  it('that revokes the kept answer which decided it', async () => {
+  it('follows the revocation of the stored answer that decided the order', async () => {
     const { cnpj } = await desk.company([A], [{ ...rule({ diretor: 1 }), needs: ['conselho'] }]);
     const as = await desk.token('*', 'orders:review orders:read');
     const settlements = [{ kind: 'fact', party: 0, fact: 'conselho', outcome: 'holds' }];
@@ -285,7 +285,7 @@ describe('an open order follows a change', () => {
     expect((await desk.sign(early, 'A', signedAt)).signingState).toBe('signed');
   });
 
-  it('and still expires on hold', async () => {
+  it('still expires an order that is on hold', async () => {
     const company = await attorneyOnly();
     const order = await desk.orderFor(company.cnpj);
     await desk.store({ ...company, people: [revoked] });
@@ -335,7 +335,7 @@ describe('a signature made before a change', () => {
     ]);
   });
 
-  it('is not contradicted by the erasure of its signer', async () => {
+  it('does not contradict an earlier signature when its signer is erased', async () => {
     const company = await desk.company([A, p('E', 'diretor')], [rule({ diretor: 1 })]);
     const order = await desk.sign(await desk.orderFor(company.cnpj), 'E');
     await desk.store({ ...company, people: [A] });
@@ -373,7 +373,7 @@ describe('an order whose borrower has signed', () => {
     return { borrower, guarantor, order };
   };
 
-  it('is not withdrawn when the borrower loses its quorum, and the guarantor completes it', async () => {
+  it('keeps the order open when the borrower loses its quorum after signing, and lets the guarantor complete it', async () => {
     const { borrower, order } = await signedByBorrower();
     await desk.store({ ...borrower, people: [] });
     expect((await desk.post(order, 'revalidate')).body).toMatchObject(held('no_quorum'));
