@@ -4,7 +4,7 @@ import { principalOf } from '../platform/http/server.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 
-/** Records what the caller of a request did. */
+/** Writes an audit row for the caller of a request. */
 export const audit = (
   { db, clock }: { db: Db; clock: () => Date },
   request: FastifyRequest,
@@ -34,6 +34,9 @@ export const auditReads = async (
   });
 };
 
-/** The audit resources of records. An individual's is `people`, because a sealed row cannot lose a CPF on erasure. */
+/**
+ * Returns the audit resource names of records. A person's is just `people`, because a CPF could not be erased from a
+ * sealed row.
+ */
 export const resourcesOf = (records: readonly { kind: string; key: string }[]): string[] =>
   records.flatMap(({ kind, key }) => (kind === 'companies' ? [key] : kind === 'people' ? [kind] : []));

@@ -11,7 +11,10 @@ const reais = (cents: number | null): string | null =>
 const days = (seconds: number | undefined): number | null =>
   seconds === undefined ? null : seconds / 86_400;
 
-/** Every parameter under the name and in the unit of the mandates file. What the file has no name for keeps its own. */
+/**
+ * Returns area parameters with the names and units of the mandates file. Parameters that the file lacks keep their
+ * own names.
+ */
 const valuesOf = (parameters: AreaParameters): Values => {
   const {
     areaId: _,
@@ -55,7 +58,7 @@ const valuesOf = (parameters: AreaParameters): Values => {
 type Loosens = (before: unknown, after: unknown) => boolean;
 
 const never: Loosens = () => false;
-/** null is no ceiling. */
+/** Whether a ceiling was raised. null means no ceiling. */
 const raised: Loosens = (before, after) => Number(after ?? Infinity) > Number(before ?? Infinity);
 const lowered: Loosens = (before, after) => Number(after ?? 0) < Number(before ?? 0);
 const extended: Loosens = (before, after) =>

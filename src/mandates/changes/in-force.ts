@@ -15,7 +15,7 @@ import { catalogInForce } from '../source/stored-partners.ts';
 import type { Preview } from '../view/schema.ts';
 import { changedParameters, changedValues } from './area-parameters.ts';
 
-/** The sources that orders ask. A first stored record replaces what a partner, or a head office's mandate, says there. */
+/** The sources that orders query. A first stored record replaces the partner's data or the head office's mandate. */
 export type InForceDeps = {
   db: Pool;
   partners: Pick<Partners, 'parameters' | 'domains' | 'powers' | 'civilRecords'>;
@@ -96,7 +96,7 @@ export type ServedPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'r
   facts: NonNullable<CompanyPowers['facts']>;
 };
 
-/** What orders get today for a company without a record, for all powers together. */
+/** Returns the powers that orders currently get for a company without a stored record, merged across all powers. */
 export const readServedPowers = async (
   { partners }: InForceDeps,
   company: string,
@@ -116,7 +116,10 @@ export const readServedPowers = async (
 const withGroupSuffix = <Value>(value: Value, suffix: string): Value =>
   JSON.parse(JSON.stringify(value), (key, member) => (key === 'group' ? `${member}${suffix}` : member));
 
-/** One answer per power as a single mandate. Answers may use one group id for different people, so their groups stay apart. */
+/**
+ * Merges one response per power into a single mandate. Groups are kept apart, because responses may use the same
+ * group id for different people.
+ */
 const merged = (answers: readonly CompanyPowers[]): ServedPowers => {
   const variants = [...Map.groupBy(answers, ({ groups }) => canonicalJson(groups)).values()];
   const people = Map.groupBy(

@@ -63,7 +63,7 @@ const seatsOf = (rule: Rule, alternative: Alternative, roles: Roles, time: numbe
         count: 1,
         weight: weightNeeded(required, capitalOf(roles, rule, required, alternative), time),
       };
-    // A mandatory member who also counts already has one of the seats.
+    // A mandatory member who also counts towards the requirement already fills one seat.
     const others = holders.filter((person) => !alternative.mandatory?.includes(person));
     const seated = holders.length - others.length;
     if (seats.isAll && holders.length > 0)

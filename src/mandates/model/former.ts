@@ -2,7 +2,7 @@ import type { CompanyPowers } from '../../partners/partners.ts';
 import { namesIn } from '../../quorum/quorum.ts';
 import { officesOf } from './terms.ts';
 
-/** For a year an order still names a lapsed term, because renewing it may be what gives a quorum. */
+/** How long orders still list an expired term (one year), because renewing it may be the way to a quorum. */
 const keptMs = 365 * 86_400_000;
 
 /** Leaves out the people who left office long ago, so that new orders do not extend the retention of their data. */

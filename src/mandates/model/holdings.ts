@@ -9,7 +9,7 @@ export const listedCompanies = ({ people = [] }: Company): string[] => [
   ...new Set(people.flatMap(({ cnpj }) => cnpj ?? [])),
 ];
 
-/** The listed companies with the rules that this one has `for` each. */
+/** Returns each representative company, with this company's rules that are `for` it. */
 const seatsOf = (company: Company): { cnpj: string; rules: Rule[] }[] => {
   const listed = listedCompanies(company);
   if (listed.length === 0) return [];
@@ -39,8 +39,9 @@ const prohibitionsOf = ({ people: _, rules = [], ...company }: Company): Company
 const closed = ({ cnpj, name }: Company): Company => ({ cnpj, name, rules: [{ power: '*', forbid: true }] });
 
 /**
- * The records that take part, the company's own first, and by representative why others cannot. The engine knows one
- * set of rules per company, so a holding that signs differently in two places takes part twice, under an alias.
+ * Returns the records that make up a mandate, the company's own first, and the reason for each holding that cannot be
+ * used. The engine allows one set of rules per company, so a holding that signs differently in two places appears
+ * twice, under an alias.
  */
 export const partsOf = (
   own: Versioned,

@@ -2,7 +2,10 @@ import type { Precedence } from '../../partners/contract.ts';
 import type { Membership, QuorumInput, Rule } from '../../quorum/contract.ts';
 import { ruleApplies } from '../../quorum/quorum.ts';
 
-/** A clause in words replaces the other permitting rules of its company; while it is unread, nothing else permits. */
+/**
+ * Removes the permitting rules that a free-text clause of the same company overrides. Until the clause is reviewed,
+ * no other rule permits the act.
+ */
 const withoutOverridden = (input: QuorumInput, clauses: readonly string[]): Rule[] => {
   const applicable = input.rules.filter((rule) => clauses.includes(rule.id) && ruleApplies(rule, input));
   const isOverridden = (rule: Rule): boolean =>
@@ -29,7 +32,10 @@ const withinGrant = (member: Membership, input: QuorumInput, { delegators }: Pre
   return group ? { ...member, source: { ...source, group } } : member;
 };
 
-/** Applies what a stored mandate means for one act and the engine's rules cannot express. Run it after any review. */
+/**
+ * Applies the rules of a stored mandate that the engine cannot express, for one act. Call it after applying any
+ * review.
+ */
 export const withPrecedence = (input: QuorumInput, precedence: Precedence | undefined): QuorumInput =>
   precedence
     ? {

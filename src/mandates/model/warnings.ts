@@ -42,7 +42,10 @@ export const namedRoles = (company: Company): string[] =>
     ])
     .map(roleId);
 
-/** Delegators and mandatory people need no rule of their role, and a clause in words may name any role. */
+/**
+ * Warns about roles that no rule names. Delegators and mandatory people need no such rule, and a free-text clause may
+ * name any role.
+ */
 const unnamedRoles = (company: Company): Warning[] => {
   const { people = [], rules = [], name } = company;
   const named = namedRoles(company);
@@ -106,7 +109,7 @@ const ruleWarnings = (company: Company, now: number): Warning[] => {
   return [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
 };
 
-/** What is valid in a company's record, but is probably a mistake or has an effect that its author may not expect. */
+/** Returns warnings about parts of a company record that are valid, but probably mistaken or surprising in effect. */
 export const companyWarnings = (company: Company, now: Date = new Date()): Warning[] => [
   ...unheldRoles(company),
   ...unnamedRoles(company),

@@ -51,7 +51,10 @@ export const weighedGroups = (rules: readonly Rule[]): string[] =>
 
 type Capital = { pool: readonly Office[]; others: readonly Office[] };
 
-/** The capital that a requirement is measured against. That of a representative company is only its own role's. */
+/**
+ * Returns the capital that a requirement is measured against. For a representative company, only its own role's
+ * capital counts.
+ */
 export const capitalOf = (
   { officesOf, otherHolders }: Holders,
   rule: Rule,

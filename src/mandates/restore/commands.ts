@@ -14,7 +14,7 @@ const tableOf = (records: readonly Unconfirmed[]): string =>
     })),
   );
 
-/** `lastro mandates unconfirmed` */
+/** Runs `lastro mandates unconfirmed`. */
 export const unconfirmedCommand = async (
   context: CliContext,
   { json }: { json?: boolean },
@@ -32,7 +32,7 @@ export const unconfirmedCommand = async (
 const keyOf = (text: string): string =>
   /^\w{2,3}\.\w{3}\.\w{3}(\/\w{4})?-\d{2}$/.test(text) ? text.replace(/\W/g, '') : text;
 
-/** `lastro mandates confirm` */
+/** Runs `lastro mandates confirm`. */
 export const confirmCommand = async (
   context: CliContext,
   keys: readonly string[],

@@ -7,7 +7,7 @@ import {
 } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 
-/** For how long a process believes that no record is unconfirmed, which spares orders a statement. */
+/** How long a process caches the fact that no record is unconfirmed, which saves a query per order. */
 export const guardDelayMs = 1_000;
 
 /** The CPFs and CNPJs in a JSON text. */

@@ -111,7 +111,8 @@ export const replayMandates = async (journal: Journal, backlog: Backlog): Promis
     return (await tx.query<Compared>(compareSql, [JSON.stringify(changes), heldKinds])).rows;
   });
   if (lost.length > 0) {
-    // Until then a running worker may believe that nothing is unconfirmed, and would leave the orders signable.
+    // Wait for the guard's cache to expire. Until then a worker may assume that nothing is unconfirmed, and leave the
+    // orders signable.
     await sleep(guardDelayMs);
     await recheckOrdersOf(journal.db, lost);
   }

@@ -23,11 +23,11 @@ type Row = Unconfirmed & { sha256: string | null; id: string | null };
 
 const withoutInternals = ({ sha256: _, id: __, ...record }: Row): Unconfirmed => record;
 
-/** The records that no order is decided from, oldest change first. */
+/** Lists the unconfirmed records, oldest change first. Orders that depend on them wait. */
 export const listUnconfirmed = async (db: Db): Promise<Unconfirmed[]> =>
   (await db.query<Row>(`${selectSql} ORDER BY changed_at, chave`)).rows.map(withoutInternals);
 
-/** Has a worker check the open orders of these companies and people, as after any change to their records. */
+/** Queues a recheck of the open orders of these companies and people, as any change to their records does. */
 export const recheckOrdersOf = async (
   db: Db,
   records: readonly { kind: string; key?: string | undefined }[],

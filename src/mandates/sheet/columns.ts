@@ -150,7 +150,10 @@ const valueSuggests = (cell: Cell | undefined): Suggestion | undefined => {
     : undefined;
 };
 
-/** What an unknown column may hold that would limit a representative, by its title or any value. An empty column holds nothing. */
+/**
+ * Guesses from its title and values whether an unknown column contains a restriction on representatives. An empty
+ * column never does.
+ */
 export const columnSuggests = (
   title: string,
   index: number,

@@ -2,7 +2,10 @@ import { roleId } from '../model/fields.ts';
 import type { Representative } from '../model/schema.ts';
 import type { SheetRow } from './rows.ts';
 
-/** What a new term keeps of the person's latest one in that role: a renewal lifts no restriction by omission. */
+/**
+ * Returns the fields that a new term inherits from the person's latest term in that role, so that a renewal never
+ * lifts a restriction by omission.
+ */
 export const renewalOf = (terms: readonly Representative[]): Partial<Representative> | undefined => {
   const latest = terms.toSorted((one, other) => (one.from ?? '').localeCompare(other.from ?? '')).at(-1);
   if (!latest) return undefined;

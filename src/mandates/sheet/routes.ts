@@ -15,7 +15,9 @@ import type { SheetResult, SheetTask } from './worker.ts';
 
 const inThread = openFairThreads<SheetTask, SheetResult>(new URL('./worker.ts', import.meta.url));
 
-/** A sheet of 45,000 rows takes seconds, so only its statement runs on the event loop. */
+/**
+ * Reads a sheet in a worker thread, because 45,000 rows take seconds. Only its database query runs on the event loop.
+ */
 const readInThread = async (
   db: Pool,
   caller: string,
@@ -35,7 +37,7 @@ const readInThread = async (
   try {
     return await inThread(caller, { ...upload, database }, { transfer: [database] });
   } catch (error) {
-    // The original has the code by which an unavailable database is recognised.
+    // Prefer the original error, whose code identifies an unavailable database.
     throw failure ?? error;
   } finally {
     own.close();
@@ -49,7 +51,7 @@ const example = {
   errors: [],
 };
 
-/** `POST /v1/mandates/sheets` */
+/** Registers `POST /v1/mandates/sheets`. */
 export const addSheetRoute = (app: App, deps: { db: Pool; clock: () => Date }): void =>
   withUploads(app, (scope) =>
     scope.post(

@@ -28,7 +28,7 @@ export type SheetOptions = Omit<TableOptions, 'repeatMerged'> &
 
 export type SheetRow = { line: number; values: Partial<Record<Field, unknown>> };
 
-/** What a file leaves open. The answer could change who may sign, so only an option settles it. */
+/** An ambiguity in a spreadsheet. It could change who may sign, so it must be resolved by an explicit option. */
 export type SheetQuestion =
   | { about: 'sheet'; sheets: string[] }
   | { about: 'hidden-rows'; count: number; lines: number[] }
@@ -68,7 +68,7 @@ export type SheetRows = {
   dayFirstColumns: string[];
 };
 
-/** Each one is opened to read its titles. */
+/** Maximum number of sheets to inspect, since each must be opened to read its titles. */
 const maxSheets = 30;
 
 /** The only visible sheet that may list representatives. Undefined leaves the choice to the reader. */

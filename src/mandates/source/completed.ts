@@ -10,10 +10,13 @@ import { responseOf } from './responses.ts';
 type Asked<T> = { partner: PartnerName; at: Date; documents: readonly string[]; stored: T[] };
 type AskRest<T> = ((documents: readonly string[]) => Promise<PartnerResult<T[]>>) | undefined;
 
-/** Which stored items leave something open, and how the fallback's item completes one. */
+/** Tells which stored items are incomplete (`isOpen`), and how to merge the fallback's item into one. */
 type Completion<T> = { isOpen: (stored: T) => boolean; merge: (stored: T, theirs: T) => T };
 
-/** What is stored, and the fallback's answer about the other documents. The evidence keeps the two apart. */
+/**
+ * Combines the stored items with the fallback's response for the remaining documents. The evidence keeps the two
+ * apart.
+ */
 export const completed = async <T extends { document: string }>(
   { partner, at, documents, stored }: Asked<T>,
   askRest: AskRest<T>,

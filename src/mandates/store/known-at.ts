@@ -8,7 +8,7 @@ type Item = Pick<Representative, 'from' | 'until' | 'afterTerm' | 'afterTermUnti
   id?: string | undefined;
 };
 
-/** Tests for "the same entry in a later version", the surest first. */
+/** Predicates that match an entry to the same entry in a later version, most reliable first. */
 type Matchers<T> = readonly ((one: T, other: T) => boolean)[];
 
 /** An entry as it applies to the past instant. `original` is absent if a later version added it. */

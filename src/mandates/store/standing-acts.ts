@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 
-/** The ids of what people have set in motion and that outlasts their own access. */
+/** Ids of the pending changes and stored review answers that stay in effect after their author loses access. */
 export type StandingActs = { pendingChanges: string[]; keptAnswers: string[] };
 
 /** The pending changes and the valid kept answers of these subjects. */

@@ -34,8 +34,8 @@ const usableGrants = ({ input, output }: Decided, people: Iterable<string>): Map
 type Charge = { company: string; person: string; power: string; at: Date };
 
 /**
- * Whom an act of these people charges, and in which company. An act under somebody's unlimited grant leaves their limited
- * one alone.
+ * Returns the people and companies whose limits an act by these people is charged to. An act under a person's
+ * unlimited grant does not charge their limited one.
  * @param evenUnlimited also charges those who have no limit yet
  */
 const chargesOf = (
@@ -81,8 +81,8 @@ const insertCharges = async (
 };
 
 /**
- * Reserves what an order with quorum uses, in the transaction that decides it: an order that fails has reserved
- * nothing. Who of those who are asked will sign is not known, so the limit of each is used.
+ * Reserves limit usage for an order with quorum, in the transaction that decides it, so a failed order reserves
+ * nothing. It is not known yet which signers will sign, so each one's limit is charged.
  */
 export const insertUses = (
   tx: Tx,
@@ -145,7 +145,10 @@ export const chargeSigners = async (
   return acts.flatMap(({ person, reading }) => actingIn(reading.input, [person]));
 };
 
-/** The same people by the order's stored decision, for signatures that are restored without a check. */
+/**
+ * Returns the people who stay charged according to the order's stored decision, for signatures that are restored
+ * without a check.
+ */
 export const readActing = async (tx: Tx, orderKey: string, signers: readonly string[]): Promise<string[]> => {
   const { rows } = await tx.query<{ entrada: string }>('SELECT entrada FROM partes WHERE envelope_id = $1', [
     orderKey,

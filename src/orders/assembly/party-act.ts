@@ -12,13 +12,19 @@ const givesGuarantee = ({ terms }: Order, { role, type }: OrderParty): boolean =
 
 const guarantorPowerOf = ({ guarantorPower }: OrderTerms): string => guarantorPower ?? defaultGuarantorPower;
 
-/** The power that a party is asked about. If the guarantor's is not a valid key, the order's finds its representatives. */
+/**
+ * Returns the power to look up for a party. If the guarantor power is not a valid key, the order's power is used to
+ * find its representatives.
+ */
 export const partyPower = (order: Order, party: OrderParty): string =>
   givesGuarantee(order, party) && !order.terms.lacksGuarantorPower
     ? guarantorPowerOf(order.terms)
     : order.request.power;
 
-/** Sends a guarantor to review if nobody can be asked about its power. Prohibitions of the borrower's act are then unread too. */
+/**
+ * Sends a guarantor to review if its power is not a valid key. Prohibitions of the borrower's act then need a review
+ * too.
+ */
 export const withGuarantorDoubt = (input: QuorumInput, order: Order, party: OrderParty): QuorumInput => {
   if (!givesGuarantee(order, party) || !order.terms.lacksGuarantorPower) return input;
   const power = guarantorPowerOf(order.terms);

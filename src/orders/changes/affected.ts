@@ -41,7 +41,8 @@ const documentsPerBatch = 500;
 export const markAffectedOrders = async (db: Pool): Promise<boolean> => {
   if ((await db.query('SELECT FROM mudancas_a_propagar LIMIT 1')).rowCount === 0) return false;
   return transaction(db, async (tx) => {
-    // One at a time: two batches that share orders could deadlock, and a caller must see what another is marking.
+    // Serialise the batches: two that share orders could deadlock, and a caller must see the marks that another is
+    // writing.
     await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('affected orders', 0))");
     const { rows } = await tx.query<{ documento: string }>(
       `DELETE FROM mudancas_a_propagar WHERE sequencia = ANY (ARRAY(

@@ -13,8 +13,8 @@ export const usesEntry = z.object({ orders: z.record(z.string(), uses) });
 const batch = 1_000;
 
 /**
- * Gives orders the uses that the journal last saw, after their endings have been reapplied. An order that awaits
- * signatures also keeps those of its restored decision, and an undecided one is charged when it is decided.
+ * Restores each order's limit usage from the journal, after the endings have been reapplied. An order that awaits
+ * signatures also keeps the usage of its restored decision, and an undecided one is charged when it is decided.
  */
 export const restoreUses = async (
   db: Pool,

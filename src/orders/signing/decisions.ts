@@ -17,7 +17,10 @@ type Deps = Pick<AssemblyDeps, 'jobs' | 'keys' | 'sqsUrl'>;
 /** A new decision of a locked order, with the facts that it was made from. */
 export type Redecision = Checked & { facts: OrderFacts; actor: Actor };
 
-/** Members that differ between two decisions from the same powers. An approval's id names its mandate's version. */
+/**
+ * JSON replacer that drops fields which differ between two decisions from the same powers, such as an approval's id,
+ * which includes the mandate version.
+ */
 const withoutIncidentals = (key: string, value: unknown): unknown => {
   if (key === 'at' || key === 'version' || key === 'usedCents') return undefined;
   return key === 'id' && typeof value === 'string' ? value.replace(/v\d+-(aprovacao-\d+)$/, '$1') : value;
@@ -35,7 +38,7 @@ export const isFromOtherData = async (
     withoutIncidentals,
   );
 
-/** Corrected names and addresses reach reminders without a new decision. */
+/** Updates participants' names and contact details, so that corrections reach reminders without a new decision. */
 export const updateContacts = async (tx: Tx, orderKey: string, { parties }: OrderDecision): Promise<void> => {
   const people = parties.flatMap(({ party, participants }) =>
     participants

@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 
-/** Has a worker check an order against its source at `at`, or sooner if that is already due. */
+/** Schedules a recheck of an order against its source at `at`. An earlier scheduled time is kept. */
 export const scheduleRecheck = async (db: Db, orderKey: string, at: Date): Promise<void> => {
   await db.query(
     `INSERT INTO reconferencias (envelope_id, tentar_em) VALUES ($1, $2)
@@ -9,7 +9,7 @@ export const scheduleRecheck = async (db: Db, orderKey: string, at: Date): Promi
   );
 };
 
-/** Tries again after a pause that doubles, up to a minute. */
+/** Postpones a recheck with exponential backoff, up to one minute. */
 export const postponeRecheck = async (db: Db, orderKey: string): Promise<void> => {
   await db.query(
     `UPDATE reconferencias SET tentativas = tentativas + 1,
@@ -18,7 +18,10 @@ export const postponeRecheck = async (db: Db, orderKey: string): Promise<void> =
   );
 };
 
-/** The mark that a check saw before it read the source. A change that came later has replaced it, and so stays. */
+/**
+ * The recheck mark that a check saw before reading the source. A later change replaces the mark, so its recheck is
+ * not lost.
+ */
 type Seen = { orderKey: string; markedAt: string | null };
 
 /** Ends the recheck of an order. */

@@ -10,7 +10,7 @@ type Source = Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' |
 /** `asOf` reads stored mandates at a past instant. It is absent if there are none. */
 export type HistoryDeps = { db: Db; partners: Source & { asOf?: (at: Date) => Source } };
 
-/** An order's source as it is now, and what it said before. */
+/** The current data of an order's source, and its earlier responses. */
 export type SourceHistory = {
   order: OpenOrder;
   current: OrderFacts;
