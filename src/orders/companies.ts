@@ -10,7 +10,7 @@ export const upsertCompaniesSql = (rows: string): string => `INSERT INTO empresa
     SELECT DISTINCT ON (documento) documento, nome, array_to_tsvector(string_to_array(palavras, ' '))
     FROM ${rows} n
     WHERE palavras IS NOT NULL AND NOT EXISTS (SELECT FROM empresas c WHERE c.cnpj = n.documento AND c.nome = n.nome)
-    -- In one order everywhere: two statements that add the same ones must not hold each other up for ever.
+    -- A consistent order prevents deadlocks between statements that insert the same companies.
     ORDER BY documento
     ON CONFLICT (cnpj) DO UPDATE SET nome = excluded.nome, palavras = excluded.palavras`;
 

@@ -168,7 +168,7 @@ const outcomesSql = prepared(
     WHERE mensagem_id IS NOT NULL
   ), trilha AS (
     INSERT INTO trilha_auditoria (quando, quem, acao, recurso, area_id)
-    -- An attempt that found nothing new is no act: a partner that is away for a day would fill the trail.
+    -- Do not audit attempts that changed nothing: a day-long partner outage would flood the trail.
     SELECT em, 'lastro', acao, envelope_id, area_id FROM envelope WHERE tipo_evento IS NOT NULL
   )
   SELECT n FROM envelope`,
