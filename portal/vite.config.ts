@@ -1,25 +1,27 @@
 import { defineConfig } from 'vite';
 
-/** Where `npm run dev` finds the API: a `lastro up` of one's own. */
+/** The API that `npm run dev` proxies to, normally a local `lastro up`. */
 const api = process.env.LASTRO_API ?? 'http://127.0.0.1:8080';
 
 export default defineConfig(({ command }) => ({
-  // The API serves the portal under this path of its own address; see src/platform/portal-files.ts.
+  // The API serves the portal at this path; see src/platform/http/portal.ts.
   base: '/portal/',
-  // Also where a test builds it: Vite would take the test's NODE_ENV, and React its slow form for development. The two
-  // belong together: production's React has no `jsxDEV`, which the development form of JSX calls.
+  // Force production mode even when a test runs the build; otherwise Vite uses the test's NODE_ENV and
+  // bundles React's slow development build. Both options are needed: development JSX calls `jsxDEV`, which
+  // production React lacks.
   ...(command === 'build'
     ? {
         define: { 'process.env.NODE_ENV': '"production"' },
         oxc: { jsx: { runtime: 'automatic' as const, development: false } },
       }
     : {}),
-  // A CSP without inline scripts and `data:` scripts: everything is a file of its own.
+  // The CSP forbids inline and `data:` scripts, so every asset must be a separate file.
   build: {
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
-    // Each module of Mantine says that it is for the browser; so is everything here.
+    // Silence the warning about the "use client" directive in Mantine's modules. All code here runs in the
+    // browser.
     rolldownOptions: { checks: { moduleLevelDirective: false } },
   },
   server: {

@@ -15,7 +15,10 @@ import { quorumRoutes } from '../../src/quorum/http.ts';
 import { reportRoutes } from '../../src/reports/http.ts';
 import type { Document } from './types-of.ts';
 
-/** What the API says of itself at `/openapi.json`, for the routes that the portal uses; nothing is asked or started. */
+/**
+ * Builds the OpenAPI document (`/openapi.json`) of the routes that the portal uses, without starting any
+ * service.
+ */
 export const openApiDocument = async (): Promise<Document> => {
   const app = await openHttp({
     log: silentLog(),
@@ -27,7 +30,7 @@ export const openApiDocument = async (): Promise<Document> => {
     ready: async () => {},
     version: '0',
   });
-  // Routes only hand their parts on to requests, of which there are none.
+  // The routes use their dependencies only while handling a request, so empty objects are enough.
   await orderRoutes({} as Parameters<typeof orderRoutes>[0])(app);
   await alertRoutes({} as Parameters<typeof alertRoutes>[0])(app);
   await consorcioRoutes({} as Parameters<typeof consorcioRoutes>[0])(app);

@@ -28,9 +28,9 @@ const methods = ['get', 'post', 'put', 'patch', 'delete'] as const;
 const json = 'application/json';
 
 /**
- * TypeScript for the operations of an OpenAPI 3.1 document whose path is wanted: `Api['GET /v1/orders']` has
- * `query`, `body` and `answer`. A schema with a title becomes a type of that name. openapi-typescript does more, on
- * the compiler's API of TypeScript 5, which the compiler of this tree no longer has.
+ * Generates TypeScript types for the selected paths of an OpenAPI 3.1 document: `Api['GET /v1/orders']` has
+ * `query`, `body` and `answer`. A schema with a title becomes a named type. openapi-typescript is not used
+ * because it needs the TypeScript 5 compiler API, which this project's compiler no longer has.
  */
 export const typesOf = (document: Document, isWanted: (path: string) => boolean): string => {
   const named = new Map<string, string>();
@@ -83,7 +83,7 @@ const operationType = (
 const literal = (value: unknown): string =>
   typeof value === 'string' ? `'${value.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'` : String(value);
 
-/** The type of a schema; those with a title are kept in `named` and referred to. */
+/** Returns a schema's TypeScript type. Schemas with a title are stored in `named` and referenced by name. */
 export const typeOf = (schema: Schema, named: Map<string, string> = new Map()): string => {
   const { title } = schema;
   if (title === undefined) return untitled(schema, named);

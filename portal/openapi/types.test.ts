@@ -3,7 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { openApiDocument } from './document.ts';
 import { type Schema, typeOf, typesOf } from './types-of.ts';
 
-/** Without what the formatter decides: blanks, brackets, quotes, a leading bar, the last semicolon. */
+/**
+ * Strips formatting differences: whitespace, parentheses, quote style, leading bars and trailing semicolons.
+ */
 const plain = (text: string): string =>
   text
     .replaceAll(`"'"`, `'\\''`)

@@ -19,7 +19,10 @@ const failures: Record<string, string> = {
   falhou: 'Não foi possível entrar. Tente de novo.',
 };
 
-/** How signing in ended, where it did not work: the server says it in the address, which is then as it was before. */
+/**
+ * Returns the message for a failed sign-in, which the server reports in a query parameter, and removes that
+ * parameter from the URL.
+ */
 const takeFailure = (): string | null => {
   const address = new URL(window.location.href);
   const outcome = address.searchParams.get('entrada');
@@ -47,10 +50,10 @@ const begin = async (): Promise<Begun> => {
 
 const begun = begin();
 const router = createPortalRouter();
-// The page's own code comes while the server is asked who is there.
+// Load the page's code in parallel with the session request.
 void router.load();
 
-/** Another try helps where nobody answered or the desk failed; a refusal stays one. */
+/** Whether an error is worth retrying: network failures and 5xx are, 4xx are not. */
 const isPassing = (error: unknown): boolean =>
   error instanceof ApiProblem && (error.status === 0 || error.status >= 500);
 

@@ -22,13 +22,13 @@ const sizeFormat = new Intl.NumberFormat('pt-BR', { maximumFractionDigits: 1 });
 /** The day of an instant in São Paulo: `2026-11-25`. */
 export const isoDay = (at: Date): string => isoDayFormat.format(at);
 
-/** A day in São Paulo: `25/11/2026`. */
+/** Formats an instant as a date in São Paulo: `25/11/2026`. */
 export const day = (iso: string): string => dayFormat.format(new Date(iso));
 
-/** A day that is one wherever it is read: `2026-11-25` is `25/11/2026`. */
+/** Formats a calendar date without time zone conversion: `2026-11-25` becomes `25/11/2026`. */
 export const date = (isoDate: string): string => isoDate.slice(0, 10).split('-').reverse().join('/');
 
-/** The same in a chart of days: `25/11`. */
+/** Formats a calendar date for a chart axis: `25/11`. */
 export const shortDate = (isoDate: string): string => date(isoDate).slice(0, 5);
 
 /** The time of day in São Paulo, without seconds: `17:03`. */
@@ -56,13 +56,13 @@ export const instantInWords = (iso: string, now = new Date()): string => {
   return `${brief === time(iso) ? 'hoje' : brief} às ${time(iso)}`;
 };
 
-/** Cents of BRL: `R$ 125.000,00`, which never part at the end of a line. */
+/** Formats cents as BRL, with a non-breaking space: `R$ 125.000,00`. */
 export const money = (cents: number): string => moneyFormat.format(cents / 100);
 
-/** The same where it is a limit, which is mostly round: `R$ 200 mil`, `R$ 1 mi`. */
+/** Formats cents compactly, for limits, which are usually round: `R$ 200 mil`, `R$ 1 mi`. */
 export const limitMoney = (cents: number): string => limitFormat.format(cents / 100);
 
-/** Cents of BRL in a column that says so: `125.000,00`. */
+/** Formats cents without the currency symbol: `125.000,00`. */
 export const amount = (cents: number): string => amountFormat.format(cents / 100);
 
 export const count = (value: number): string => numberFormat.format(value);
@@ -70,26 +70,26 @@ export const count = (value: number): string => numberFormat.format(value);
 export const counted = (value: number, one: string, many: string): string =>
   `${count(value)} ${value === 1 ? one : many}`;
 
-/** Bytes: `1,4 MB`. */
+/** Formats a size in bytes: `1,4 MB`. */
 export const size = (bytes: number): string => {
   const units = ['bytes', 'kB', 'MB', 'GB'];
   const step = Math.min(units.length - 1, bytes < 1_000 ? 0 : Math.floor(Math.log10(bytes) / 3));
   return `${sizeFormat.format(bytes / 1_000 ** step)} ${units[step]}`;
 };
 
-/** A CNPJ whole, for companies are no secret; a CPF masked, as the API masks it in its logs. */
+/** Formats a CNPJ in full, since it is public. Masks a CPF as the API does in its logs. */
 export const document = (text: string): string =>
   text.length === 14 ? text.replace(/^(.{2})(.{3})(.{3})(.{4})(.{2})$/, '$1.$2.$3/$4-$5') : maskedCpf(text);
 
 const maskedCpf = (cpf: string): string =>
   cpf.length === 11 ? `•••.${cpf.slice(3, 6)}.${cpf.slice(6, 9)}-••` : '•••';
 
-/** A document as people write it, as the API takes it: without punctuation, upper case. */
+/** Normalises a CPF or CNPJ for the API: no punctuation, upper case. */
 export const plainDocument = (text: string): string => text.replaceAll(/[\s./-]/g, '').toUpperCase();
 
 /**
- * Cents of an amount as people write it in Brazil: `125.000,00`, `R$ 1,5`, `2000`. null: it is none. A point before
- * other than three digits is refused rather than guessed at: `1.50` is either one real and a half or a slip.
+ * Parses a Brazilian amount (`125.000,00`, `R$ 1,5`, `2000`) into cents, or returns null if it is invalid. A
+ * dot must be followed by three digits: `1.50` could mean 1,50 or be a typo, so it is rejected.
  */
 export const centsOf = (text: string): number | null => {
   const plain = text.replace(/^\s*R\$/, '').trim();

@@ -27,7 +27,7 @@ export type Scope =
 
 declare module '@tanstack/react-router' {
   interface StaticDataRouteOption {
-    /** What a page is of use with. What a person may do is decided by the server, not by this. */
+    /** The scope that the page needs. It affects only the display: the server enforces permissions. */
     scope?: Scope;
   }
   interface Register {
@@ -35,7 +35,7 @@ declare module '@tanstack/react-router' {
   }
 }
 
-/** The named texts of an address's query, and nothing else that stands in it. */
+/** Returns a validator that keeps only the named, non-empty string parameters of a URL query. */
 const texts =
   <Name extends string>(...names: Name[]) =>
   (search: Record<string, unknown>): { [N in Name]?: string } =>
@@ -47,7 +47,7 @@ const texts =
 
 const root = createRootRoute({ component: Frame, notFoundComponent: Missing });
 
-/** A page that is loaded when it is come to. `names`: what its address may say after the `?`. */
+/** Defines the route of a lazily loaded page. `names` lists its allowed query parameters. */
 const page = <Path extends string, Name extends string = never>(
   path: Path,
   scope: Scope,
@@ -127,7 +127,7 @@ const tree = root.addChildren([
   page('/administracao', 'ops:read', admin, 'aba', 'item', 'busca'),
 ]);
 
-/** The pages by their addresses. Queries are plain texts, so that a link can be written by hand. */
+/** Creates the router. Query parameters are plain strings, so that links can be written by hand. */
 export const createPortalRouter = () =>
   createRouter({
     routeTree: tree,

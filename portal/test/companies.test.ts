@@ -10,7 +10,7 @@ const [ana, bia] = [cpfNumber(1), cpfNumber(2)];
 const document = `sha256:${'a'.repeat(64)}`;
 const term = { from: '2020-01-01', until: '2030-01-01' };
 
-/** Between them, the items use every field of their kind. */
+/** A company whose people, rules and approvals together use every possible field. */
 const company = {
   cnpj: cnpjNumber(1),
   name: 'Empresa',
@@ -129,6 +129,6 @@ it.each(['people', 'rules', 'approvals'] as const)('shows the approver every fie
     );
   const defaults: Record<string, unknown> = { power: 'other', fact: 'other' };
   const fields = Object.keys(companySchema.shape[section].unwrap().element.shape);
-  // An id grants nothing, and a rule without signers reads as one for a reviewer.
+  // Two rule fields need no text: `id` grants nothing, and `review` is implied by a rule without signers.
   expect(fields.filter((field) => !isShown(field))).toEqual(section === 'rules' ? ['id', 'review'] : []);
 });

@@ -49,7 +49,7 @@ const filled: NewOrderState = {
 
 const templates = listTemplates() as QuorumTemplate[];
 
-/** What the API answers for a company's clause. */
+/** Generates the rules that the API would return for a company's clause. */
 const madeRules = (state: NewOrderState, company: string): QuorumRules => {
   const request = rulesRequest(state, company, templates);
   const made = request && fromTemplate(request.template, request.parameters ?? {}, request.power);
@@ -368,7 +368,7 @@ describe('the list of orders', () => {
     expect(orderQuery({ visao: 'nada', de: 'ontem' })).toEqual({ limit: 25 });
   });
 
-  // A CNPJ was once looked up as the number of an order.
+  // A CNPJ must not be mistaken for an order key.
   it.each([
     ['12.ABC.345/01DE-35', { pedir: 'client-orders', clientId: '12ABC34501DE35' }],
     ['529.982.247-25', { pedir: 'client-orders', clientId: '52998224725' }],

@@ -25,7 +25,7 @@ describe.skipIf(missing !== undefined)(
     afterAll(closeFixture);
     beforeEach(openPage);
     afterEach(closePage);
-    // In this order few of them begin with another person than the one before.
+    // This order minimises how often a test has to switch users.
     signInTests();
     orderByKeyboardTests();
     newOrderTests();
@@ -41,7 +41,7 @@ describe.skipIf(missing !== undefined)(
     pageTests();
     dataTests();
     companyTests();
-    // From here on alerts are looked for, which is work.
+    // Last, because it starts alert evaluation, which adds load.
     outageTests();
   },
 );

@@ -1,2 +1,2 @@
-// The same tests, but each page and each state is looked at in both themes and in both widths (`inaccessible`).
+// Runs the same tests, but `inaccessible` checks every page and state in both themes and both widths.
 import './portal.chromium.test.ts';

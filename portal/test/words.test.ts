@@ -22,7 +22,7 @@ it('the age of the archive is told in words', () => {
 });
 
 describe('problems', () => {
-  /** Of links and bytes, which the portal never asks for by itself. */
+  /** Errors about signed links, ranges and media types, which the portal's own requests never cause. */
   const elsewhere = ['unsupported-media-type', 'link-invalid', 'link-expired', 'range-not-satisfiable'];
 
   it('of every type of the API have words of their own', () => {

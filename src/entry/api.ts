@@ -33,12 +33,14 @@ import { version } from './version.ts';
 
 export type RunningApi = {
   url: string;
-  /** Ends the connections that clients keep without a reset, which takes up to two seconds. */
+  /** Closes clients' keep-alive connections gracefully, without a reset. Takes up to two seconds. */
   endConnections: () => Promise<void>;
   close: () => Promise<void>;
 };
 
-/** Starts the API on `LASTRO_HOST:LASTRO_PORT`. `close` waits for the requests that run; the parts stay open. */
+/**
+ * Starts the API on `LASTRO_HOST:LASTRO_PORT`. `close` waits for running requests and leaves `parts` open.
+ */
 export const startApi = async (parts: Parts): Promise<RunningApi> => {
   const { config, db, clock, authenticate } = parts;
   const issuer = openIssuerClient(parts.identity.portal);

@@ -6,7 +6,7 @@ import { removeExpired } from '../orders/housekeeping.ts';
 import { register } from '../reports/cli.ts';
 import type { ReportView } from '../reports/view.ts';
 
-// What programs and operators of release 0.1.0 rely on.
+// Tests the behaviour that clients and operators of release 0.1.0 rely on.
 
 let desk: Desk;
 beforeAll(async () => {

@@ -20,10 +20,13 @@ export const compatibilitySettings = async (config: Config, db: Db): Promise<Com
   };
 };
 
-/** The start of a rule that has always been in force. */
+/** A date early enough that any age threshold has passed. */
 const always = '1900-01-01T00:00:00Z';
 
-/** Contract 1 has no civil status, and a person signs alone. A reported death still counts. */
+/**
+ * Builds the civil record of a fully capable, unmarried adult, because contract 1 has no civil status. A
+ * reported death still counts.
+ */
 const asAdult = (contact: PersonContact): CivilRecord => ({
   ...contact,
   alive: contact.alive ?? true,

@@ -3,7 +3,10 @@ import { findEmbeddedPostgres } from '../platform/postgres/embedded.ts';
 import { pendingMigrations } from '../platform/postgres/migrations.ts';
 import { openPool } from '../platform/postgres/pool.ts';
 
-/** Lists the tables that are open by default, the models that are closed, and the policy entries without a table. */
+/**
+ * Reports lake tables that every area can read by default, SQL models closed by their policies, and policy
+ * entries that match no table.
+ */
 export const checkTableReaders = async (config: Config) => {
   const unchecked = {
     status: 'ok',
@@ -13,7 +16,7 @@ export const checkTableReaders = async (config: Config) => {
   if (url === undefined) return unchecked;
   const pool = openPool({ url, max: 2, name: 'lastro doctor' });
   try {
-    // The `database` check reports why.
+    // Skip this check if the database is unreachable or not migrated. Other checks report the cause.
     if ((await pendingMigrations(pool).catch(() => undefined))?.length !== 0) return unchecked;
     const { reviewConfiguredPolicies } = await import('../lake/lake.ts');
     const { open, closed, unmatched } = await reviewConfiguredPolicies(config, pool);

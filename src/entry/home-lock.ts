@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 
-/** What a running `lastro up` says of itself in `<home>/up.json`. */
+/** The record that a running `lastro up` writes to `<home>/up.json`. */
 export type UpRecord = {
   readonly pid: number;
-  /** Its `processName`. Earlier releases did not record it. */
+  /** The process's `processName`. Absent in records written by earlier releases. */
   readonly process?: string;
   readonly api: string;
   readonly sandbox: string | null;
@@ -20,7 +20,10 @@ export const writeUpRecord = (home: string, record: UpRecord): Promise<void> =>
 
 export const removeUpRecord = (home: string): Promise<void> => rm(recordFile(home), { force: true });
 
-/** The record of a home, or undefined. It may be stale: a killed process does not remove it. */
+/**
+ * Reads a home's `up.json`, or returns undefined. The record may be stale, because a killed process does not
+ * remove it.
+ */
 export const readUpRecord = async (home: string): Promise<UpRecord | undefined> => {
   const text = await readFile(recordFile(home), 'utf8').catch(() => undefined);
   try {
@@ -33,9 +36,9 @@ export const readUpRecord = async (home: string): Promise<UpRecord | undefined> 
 const upKey = 5_278_000_004;
 
 /**
- * Makes this process the only `lastro up` of a home, by an advisory lock in the home's own database: a killed
- * process loses it with its session, so no file has to be judged stale. The lock is taken again after a
- * restart of the database. Answers the release, or undefined where another process has it.
+ * Ensures that only one `lastro up` runs per home, using an advisory lock in the home's database. A killed
+ * process loses the lock with its session, so there is no stale lock file. The lock is reacquired after a
+ * database restart. Returns a release function, or undefined if another process holds the lock.
  */
 export const lockHome = async (url: string): Promise<(() => Promise<void>) | undefined> => {
   let released = false;

@@ -7,15 +7,15 @@ import { serveCommands, warmArgument } from '../platform/jobs/warm-process.ts';
 import { runCommandLine } from './command-line.ts';
 
 /**
- * Keeps compiled code (types stripped, byte code) in LASTRO_HOME, so that no start makes it again: half of the CPU
- * of a short command, and 0.7 s of consolidation with its threads. Only where the home is there: asking for help or
- * a quorum leaves no folder behind.
+ * Enables Node's compile cache (stripped types and bytecode) in LASTRO_HOME. This saves half the CPU of a
+ * short command, and 0.7 s of a consolidation with its threads. Does nothing if the home does not exist, so
+ * that `--help` or a quorum command creates no folder.
  */
 const keepCompiled = (home: string): void => {
   if (!existsSync(home)) return;
   const folder = join(home, 'cache', 'node');
   enableCompileCache(folder);
-  // Threads look for it here.
+  // Worker threads find the cache through this variable.
   process.env.NODE_COMPILE_CACHE ??= folder;
 };
 

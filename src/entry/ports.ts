@@ -11,7 +11,7 @@ export const listenError = (host: string, port: number): Promise<NodeJS.ErrnoExc
     server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(undefined)));
   });
 
-/** Where a server should listen, what for, and which setting to change if it cannot. */
+/** A server's listen address, its purpose, and the setting to change if listening fails. */
 export type ListenAddress = { host: string; port: number; what: string; advice: string };
 
 const words: Record<string, string> = {
@@ -21,7 +21,7 @@ const words: Record<string, string> = {
   ENOTFOUND: 'has a host name that does not resolve',
 };
 
-/** As in a URL: an address of IPv6 stands in brackets. */
+/** Formats a host and port as in a URL, with an IPv6 address in brackets. */
 const shown = (host: string, port: number): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 /** Explains a failure to listen, and what to do about it. */
@@ -39,7 +39,10 @@ export const describePortError = (
   );
 };
 
-/** Whether the `lastro up` of a record answers on this port now; a record may be of a run that was killed. */
+/**
+ * Whether the recorded `lastro up` currently responds on this port. The record may be left over from a killed
+ * process.
+ */
 export const servesPort = async (record: UpRecord | undefined, port: number): Promise<boolean> => {
   if (record === undefined || Number(new URL(record.api).port) !== port) return false;
   const answer = await fetch(`${record.api}/livez`, { signal: AbortSignal.timeout(3_000) }).catch(
@@ -48,7 +51,10 @@ export const servesPort = async (record: UpRecord | undefined, port: number): Pr
   return answer?.ok === true;
 };
 
-/** Has a server listen, and answers its address. @throws ExpectedError where it can't, with what to do */
+/**
+ * Starts listening and returns the server's URL.
+ * @throws ExpectedError with advice if the address is unavailable
+ */
 export const listenAt = (app: App, place: ListenAddress): Promise<string> =>
   app.listen({ host: place.host, port: place.port }).catch((error: NodeJS.ErrnoException) => {
     throw error.code !== undefined && error.code in words ? describePortError(error, place) : error;

@@ -15,7 +15,7 @@ import { auditCheckQueue } from '../platform/security/audit-check.ts';
 import { backupRun, drillRun, recoveryQueues } from '../recovery/jobs.ts';
 import { reportQueues, retryReport } from '../reports/jobs.ts';
 
-/** Every queue there is, of all capabilities. */
+/** The job queues of all capabilities. */
 export const allQueues: readonly Queue<object>[] = [
   ...orderQueues,
   ...reportQueues,
@@ -33,7 +33,7 @@ export const allQueues: readonly Queue<object>[] = [
   ...modelQueues,
 ];
 
-/** What `lastro runs retry` does, by kind. */
+/** The retry handlers of `lastro runs retry`, by run kind. */
 export const runRetries: Readonly<Record<string, RetryRun>> = {
   [consolidateRun.name]: retryOf(consolidateRun),
   [loadRun.name]: retryOf(loadRun),

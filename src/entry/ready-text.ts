@@ -1,6 +1,6 @@
 import type { Addresses } from './up.ts';
 
-/** The request of the first sandbox case that reaches quorum, for people to try. */
+/** Fetches the request of the first sandbox case that reaches quorum, for use as an example. */
 export const sampleRequest = async (sandbox: string): Promise<unknown> => {
   const answer = await fetch(`${sandbox}/sandbox/cases`, { signal: AbortSignal.timeout(5_000) });
   const cases = (await answer.json()) as { request: unknown; expect: { verdict?: string } }[];
@@ -10,7 +10,7 @@ export const sampleRequest = async (sandbox: string): Promise<unknown> => {
 /** Quotes a text for POSIX shells. */
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
-/** Lines to paste into a shell: a token, an order, and a moment later its decision. */
+/** Returns shell commands that get a token, create an order and fetch its decision. */
 const tryIt = ({ api, sandbox }: Addresses, request: unknown): string => {
   const port = new URL(sandbox ?? '').port;
   const env = port === '8081' ? '' : `LASTRO_SANDBOX_PORT=${port} `;
@@ -24,7 +24,7 @@ sleep 1; curl -s ${api}/v1/orders/$ORDER -H "Authorization: Bearer $TOKEN"
 `;
 };
 
-/** What `lastro up` says when it is ready. */
+/** Returns the message that `lastro up` prints when it is ready. */
 export const readyText = (addresses: Addresses, seconds: number, request: unknown): string => {
   const { api, docs, sandbox, issuer, home } = addresses;
   const rows = [

@@ -6,7 +6,7 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 export type SandboxAddresses = { readonly url: string; readonly issuer: string; readonly smtp: string };
 
 export type SandboxProcess = SandboxAddresses & {
-  /** Resolves when the process ends, with what it said last on standard error. */
+  /** Resolves when the process exits, with its last lines of standard error. */
   readonly ended: Promise<string>;
   readonly stop: () => Promise<void>;
 };
@@ -17,10 +17,11 @@ const isAddresses = (message: unknown): message is SandboxAddresses =>
   typeof message === 'object' && message !== null && 'url' in message && 'issuer' in message;
 
 /**
- * Starts the sandbox as a process of its own: it is no part of the product, and uses the second core. It sends
- * its addresses when it is ready, and ends when this process does, also by a kill. It is out of the terminal's
- * process group, so that Ctrl-C does not take the partners away from the orders that are being worked on.
- * @throws ExpectedError with its last words where it ends before it is ready.
+ * Starts the sandbox in a child process, because it is not part of the product and can then use another core.
+ * The child sends its addresses when ready, and exits when this process does, even if it is killed. It is
+ * detached from the terminal's process group, so that Ctrl-C does not cut running orders off from their
+ * partners.
+ * @throws ExpectedError with the child's last error output if it exits before it is ready
  */
 export const startSandboxProcess = async ({
   port,

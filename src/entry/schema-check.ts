@@ -13,7 +13,7 @@ type Finding = { status: 'ok' | 'warn' | 'fail'; found: string; advice?: string 
 
 const guide = 'docs/upgrading.md';
 
-/** Whether this version can use the database as it is. */
+/** Reports whether this release can use the database's schema as it is. */
 export const schemaFinding = async (config: Config, db: Db): Promise<Finding> => {
   const isEmbedded = config.DATABASE_URL === undefined;
   const applied = await readApplied(db);

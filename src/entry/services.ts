@@ -49,10 +49,10 @@ import { compatibilitySettings, withContract } from './compatibility.ts';
 import { allQueues } from './queues.ts';
 import { keepJournal } from './recovery/desk.ts';
 
-/** What a process starts with: the settings, and the database that they name or that was started for it. */
+/** The inputs of a process: its settings and the URL of the configured or embedded database. */
 export type ProcessDeps = { config: Config; databaseUrl: string };
 
-/** What a process of the desk is made of. Wiring appears here and in `api.ts` and `worker.ts` only. */
+/** The services that make up a Lastro process. They are wired only here and in `api.ts` and `worker.ts`. */
 export type Parts = {
   config: Config;
   log: Log;
@@ -70,20 +70,20 @@ export type Parts = {
   orders: OrdersDeps;
   reports: ReportRoutesDeps & { maker: ReportMaker };
   alerts: OpenAlerts;
-  /** What signs links to the objects of a directory store; S3 signs its own. */
+  /** The keys that sign download links for a directory store. Undefined for S3, which signs its own. */
   links: LinkKeys | undefined;
   senders: Senders;
   /** The database's time, which all processes share. */
   clock: () => Date;
-  /** Has the caller told when a partner's breaker changes. */
+  /** Registers a listener for state changes of the partners' circuit breakers. */
   onPartnerState: (listener: (partner: PartnerName, state: BreakerState) => void) => void;
   close: () => Promise<void>;
 };
 
 /**
- * Opens what the API and the worker need: one set for a process, also where it runs both. On failure what was
- * opened before is closed again. `works`: the process runs jobs, and so supervises the job system too. `resilience`: how
- * partners are asked, where a test can't wait as long.
+ * Opens the services that the API and the worker need, once per process even if it runs both. On failure,
+ * closes those already opened. `works` is true if the process runs jobs, and so also supervises the job
+ * queue. `resilience` lets tests shorten the partners' timeouts and retries.
  */
 export const openParts = async (
   { config, databaseUrl }: ProcessDeps,
@@ -107,7 +107,8 @@ export const openParts = async (
     url: databaseUrl,
     max: budget.main,
     name: `lastro-${service}`,
-    // A request must not wait for ever for a row that someone holds; jobs have more work in one statement.
+    // Requests must not wait long for a locked row. Workers get more time, because their statements do more
+    // work.
     statementSeconds: works ? 600 : 60,
   });
   opening.defer(() => db.end());
@@ -162,7 +163,7 @@ export const openParts = async (
   const plainStore = await openConfiguredStore(config, { links });
   opening.defer(plainStore.close);
   const store = { ...plainStore, store: measuredStore(plainStore.store, metrics) };
-  // First: after a restore it brings back the withdrawals and secrets that are checked next.
+  // Start the journal first: after a restore, it replays the withdrawals and secrets that are checked next.
   opening.defer(await keepJournal(config, { db, store: store.store, jobs, clock, metrics, log }));
   const access = await watchWithdrawals(openAuthentication(...identity.issuers), { db, log });
   opening.defer(access.close);
@@ -184,7 +185,8 @@ export const openParts = async (
     senders,
   });
   opening.defer(alerts.close);
-  // Who is on call reads of a partner that goes or comes back within seconds.
+  // Evaluate alerts on each breaker change, so that on-call staff learn of an outage or recovery within
+  // seconds.
   listeners.push(alerts.look);
   const keys = await installationKeys(config, db);
   const opened = opening.move();

@@ -13,10 +13,10 @@ import type { ProcessDeps } from './services.ts';
 
 export type UpDeps = {
   config: Config;
-  /** Default: where the settings name no real system. */
+  /** Whether to start the sandbox. By default it starts if no real system is configured. */
   sandbox?: boolean;
   stderr: Writable;
-  /** Aborted: the start is given up between two steps. */
+  /** Aborting this signal cancels the startup at the next step. */
   signal: AbortSignal;
 };
 
@@ -32,10 +32,10 @@ export type Addresses = {
 export type Running = { readonly addresses: Addresses; readonly stop: () => Promise<void> };
 
 /**
- * Starts PostgreSQL, the sandbox, API and worker in this process and answers their addresses. `stop` ends them
- * in the opposite order: no new requests, then the jobs, then what they needed.
- * @throws ExpectedError for a missing setting, a port in use, a second `lastro up` on the same home, and what the parts themselves
- * refuse; whatever was started is stopped before.
+ * Starts PostgreSQL, the sandbox, the API and the worker, and returns their addresses. `stop` shuts them down
+ * in reverse order: requests, then jobs, then their dependencies.
+ * @throws ExpectedError if a setting is missing, a port is in use, `lastro up` already runs on this home, or
+ * a service cannot start. Everything already started is stopped first.
  */
 export const up = async ({
   config,
@@ -52,7 +52,7 @@ export const up = async ({
 
   await using starting = new AsyncDisposableStack();
   starting.defer((await enterRegion(config, { signal, notice })).close);
-  // PostgreSQL and the sandbox are other processes: while they start, this one reads its own code.
+  // Load the modules while PostgreSQL and the sandbox start in their own processes.
   const code = Promise.all([
     import('./services.ts'),
     import('./worker.ts'),
@@ -61,18 +61,18 @@ export const up = async ({
   ]);
   const box = sandbox ? startSandbox(home, config.LASTRO_SANDBOX_PORT, notice) : undefined;
   starting.defer(async () => (await box?.catch(() => undefined))?.stop());
-  // Their failures are thrown where they are awaited, after PostgreSQL's own.
+  // Avoid an unhandled rejection: these errors are thrown when awaited below, after any from PostgreSQL.
   Promise.all([code, box]).catch(() => {});
   const postgres = await openCommandPostgres(config, stderr);
   starting.defer(postgres.close);
-  // It was needed only for the upgrade; the process has its own pools.
+  // This pool was needed only for the schema upgrade. The services open their own.
   await postgres.pool.end();
   notice(
     config.DATABASE_URL
       ? 'connected to DATABASE_URL'
       : `PostgreSQL ${postgres.reused ? 'joined' : 'started'}`,
   );
-  // Another machine's lastro may share a DATABASE_URL: only the embedded one belongs to a single `up`.
+  // Lock only the embedded database: a DATABASE_URL may be shared with Lastro on other machines.
   if (!config.DATABASE_URL) {
     const release = await lockHome(postgres.url);
     if (!release) throw alreadyUp(home, await readUpRecord(home));
@@ -89,12 +89,14 @@ export const up = async ({
       OIDC_ISSUER: config.OIDC_ISSUER ?? addresses?.issuer,
       PARTNERS_URL: config.PARTNERS_URL ?? addresses?.url,
       MANDATES_FIRST: config.MANDATES_FIRST ?? config.PARTNERS_URL === undefined,
-      // Not in the default, because a real issuer may refuse scopes that it does not know.
+      // The mandate scopes are added only for the sandbox, because a real issuer may reject scopes that it
+      // does not know.
       PORTAL_SCOPE: `${config.PORTAL_SCOPE}${config.OIDC_ISSUER ? '' : ' mandates:read mandates:write mandates:approve'}`,
-      // The sandbox is always of this release.
+      // The sandbox always implements this release's partner contract.
       PARTNERS_CONTRACT: config.PARTNERS_CONTRACT ?? (config.PARTNERS_URL ? undefined : '2'),
       SMTP_URL: config.SMTP_URL ?? addresses?.smtp,
-      // Its people are made up: only a server that keeps all mail may get any for them.
+      // The example routes name fictitious people, so use them only with the sandbox's mail server, which
+      // delivers nothing.
       ALERT_ROUTES: config.ALERT_ROUTES ?? (config.SMTP_URL || !addresses ? undefined : exampleRoutes),
     },
     databaseUrl: postgres.url,

@@ -9,7 +9,7 @@ let health: Awaited<ReturnType<typeof serveWorkerHealth>>;
 beforeAll(async () => {
   desk = await openDesk({ worker: false });
   const config = { ...desk.parts.config, LASTRO_WORKER_PORT: 0 };
-  // The registry of a process of its own: the desk's has the API's metrics already.
+  // Use a fresh metrics registry, as a separate process would: the fixture's already has the API's metrics.
   health = await serveWorkerHealth({ ...desk.parts, config, metrics: openMetrics('worker') });
 });
 afterAll(async () => {
@@ -31,7 +31,7 @@ describe("a worker's own port", () => {
   it('shows metrics on this machine, and elsewhere to holders of a scope', async () => {
     const here = await ask('/metrics');
     expect([here.status, (await here.text()).includes('lastro_')]).toEqual([200, true]);
-    // What a proxy passes on comes from elsewhere, whatever it says.
+    // A proxied request counts as remote, whatever address it claims.
     const through = { 'x-forwarded-for': '127.0.0.1' };
     expect((await ask('/metrics', through)).status).toBe(401);
     const as = async (scope: string) => ({

@@ -2,7 +2,10 @@ import { openHttp } from '../platform/http/server.ts';
 import { listenAt } from './ports.ts';
 import { checkReadiness, type Parts, rateLimits } from './services.ts';
 
-/** Health and metrics of a worker process, on `LASTRO_HOST:LASTRO_WORKER_PORT`, guarded as the API's are. */
+/**
+ * Serves a worker's health checks and metrics on `LASTRO_HOST:LASTRO_WORKER_PORT`, with the same access
+ * control as the API.
+ */
 export const serveWorkerHealth = async (
   parts: Pick<Parts, 'config' | 'db' | 'jobs' | 'metrics' | 'log' | 'authenticate'>,
 ): Promise<{ port: number; close: () => Promise<void> }> => {

@@ -36,9 +36,9 @@ type ReachedPoint = (point: string) => void | Promise<void>;
 export type RunningWorker = { close: () => Promise<void> };
 
 /**
- * Starts a worker on parts that were opened with `works`. It takes jobs until `close`, which waits for those in
- * hand; the parts stay open, but for the job system. Any number of workers may run. `reached` is told each
- * named point that a job passes, for tests that cut it off there.
+ * Starts a worker on `parts` opened with `works`. Any number of workers may run. `close` waits for running
+ * jobs and closes the job queue, but leaves the other parts open. `reached` is called at each named
+ * failpoint, so that tests can interrupt a job there.
  */
 export const startWorker = async (
   parts: Parts,
@@ -46,7 +46,8 @@ export const startWorker = async (
 ): Promise<RunningWorker> => {
   const { config, db, jobs, partners, clock, log, keys, store, senders } = parts;
   const sqs = openSqs({ region: config.AWS_REGION, endpoint: config.AWS_ENDPOINT_URL, store: store.store });
-  // Its own threads, not the API's in the same process: each has one left for whoever comes next.
+  // The worker has its own decision threads, so that it and an API in the same process cannot starve each
+  // other.
   const decisions = openDecisions();
   const desk = {
     db,
@@ -142,7 +143,7 @@ export const startWorker = async (
       reportRunning(parts.metrics, 'worker', false);
       reports.stop();
       insights.stop();
-      // What takes minutes is stopped between two commits, and goes on at the next start.
+      // Long runs stop between two commits, and resume at the next start.
       stopping.abort();
       await streams.close();
       await orders.close();

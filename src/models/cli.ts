@@ -3,7 +3,7 @@ import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 
-// The work is loaded only when a command is called.
+// Each command's implementation is loaded only when it runs.
 const training = () => import('./commands/train.ts');
 const showing = () => import('./commands/show.ts');
 const changes = () => import('./commands/changes.ts');
@@ -20,7 +20,7 @@ const cutOffArgument = (text: string): number | { probability: number } => {
   throw new InvalidArgumentError('expected a probability above 0% and below 100%');
 };
 
-/** `lastro model` */
+/** Registers `lastro model` and its subcommands. */
 export const register: RegisterCommands = (program, context) => {
   program.enablePositionalOptions();
   const model = program

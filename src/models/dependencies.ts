@@ -15,7 +15,10 @@ export type ModelDeps = TrainDeps & {
   readonly close: () => Promise<void>;
 };
 
-/** What reading the lake as a model takes. `opened` closes it. */
+/**
+ * Opens the lake, SQL engine and DuckDB session that a model needs to read its data. Disposing `opened`
+ * closes them.
+ */
 export const openLakeReading = async (
   config: Config,
   pool: Pool,
@@ -24,7 +27,7 @@ export const openLakeReading = async (
   const policies = await configuredPolicies(config, pool);
   const { lake, close } = await openConfiguredLake({ config, pool });
   opened.defer(close);
-  // Snapshots are read by DuckDB alone, whatever engine answers people's SQL.
+  // Always use DuckDB, whatever SQL_ENGINE is set to, because only it reads pinned snapshots.
   const engine = await openEngine({ lake: async () => lake, config: { ...config, SQL_ENGINE: 'duckdb' } });
   opened.defer(() => engine.close());
   const session = await openDuckDb({
@@ -36,7 +39,7 @@ export const openLakeReading = async (
   return { lake, engine, session, policies };
 };
 
-/** What training and monitoring work with, from the settings. */
+/** Opens the dependencies of training and monitoring from the settings. */
 export const openModelDeps = async (context: CliContext): Promise<ModelDeps> => {
   const config = context.config();
   const catalogue = await loadModels(config.LASTRO_MODELS);

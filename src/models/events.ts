@@ -6,8 +6,8 @@ import { newId } from '../shared/ids.ts';
 const head = { id: z.string(), areaId: z.string(), at: z.string().describe('RFC 3339, UTC.') };
 
 /**
- * What areas are told of credit models, among the messages of `GET /v1/messages`: that something happened, and no more. Who
- * reads messages may not be one who reads decisions.
+ * The credit model events in `GET /v1/messages`. They say only that something happened, because a client that
+ * reads messages may not be allowed to read decisions.
  */
 export const modelMessages = [
   z
@@ -31,7 +31,10 @@ export const modelMessages = [
 type Message = z.output<(typeof modelMessages)[number]>;
 type WithoutId<Each> = Each extends Message ? Omit<Each, 'id' | 'at'> & { readonly at: Date } : never;
 
-/** Posts it in the transaction of what it tells of. What is told of one decision or model is delivered in order. */
+/**
+ * Adds an event to the area's outbox in the caller's transaction. Events about the same decision or model are
+ * delivered in order.
+ */
 export const notifyArea = (deps: OutboxDeps, tx: Tx, event: WithoutId<Message>): Promise<void> => {
   const { type, areaId, at } = event;
   const id = newId('msg', at);

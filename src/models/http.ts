@@ -158,7 +158,7 @@ const visibleVersion = async (
   return version;
 };
 
-/** Makes a change as the caller, and returns the model as it is afterwards. */
+/** Applies a change on behalf of the caller, and returns the updated model. */
 const changeModel = async (
   { db, clock }: DecisionDeps,
   principal: Principal,
@@ -277,7 +277,7 @@ const addRoles = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
       const number = await formerChampion(db, model, from);
       if (number === undefined) throw new Problem('conflict', `Model ${model} had no other champion.`);
       const version = await visibleVersion(db, principalOf(request), model, number);
-      // It was the champion before, so it needs neither the gate nor a second person.
+      // A former champion needs neither the promotion gate nor a second approver.
       return changeModel(deps, principalOf(request), { model, reason }, (tx, { by, at }) =>
         promote(deps, tx, version, { by, at, reason, from, despiteObjections: true }),
       );

@@ -57,7 +57,7 @@ export const monitorRun: RunKind<Input> = {
   },
 };
 
-/** Each day, when the night's data are there. */
+/** The daily job that queues monitoring runs. It is scheduled after the nightly data have arrived. */
 const dueQueue: Queue<object> = {
   name: 'models_due',
   retryLimit: 3,
@@ -70,7 +70,7 @@ export const modelQueues: readonly Queue<object>[] = [dueQueue, runQueue(trainRu
 
 export const modelRetries = { [trainKind]: retryOf(trainRun), [monitorKind]: retryOf(monitorRun) };
 
-/** Watches the models that the files of a folder declare, and keeps decisions no longer than they may be kept. */
+/** Starts the workers that train models, monitor those in `folder` daily, and delete expired decisions. */
 export const workOnModels = async (
   deps: RunWorkDeps & RetentionDeps & { readonly folder: string | undefined; readonly metrics: Metrics },
 ): Promise<void> => {

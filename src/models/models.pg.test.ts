@@ -98,7 +98,7 @@ describe('versions in charge', () => {
     expect(promoted.body.champion?.number).toBe(2);
     expect((await post('rollback', { reason: 'Engano' })).body.champion?.number).toBe(1);
     expect((await post('rollback', { reason: 'Engano' })).status).toBe(409);
-    // Sent again after a lost answer.
+    // A rollback that names the champion is safe to retry after a lost response.
     const third = await givenVersion(desk.db, { months: 8 });
     for (const version of [second, third]) await put(version);
     for (const back of [
@@ -150,7 +150,7 @@ describe('a decision', () => {
     const { decisionId } = answer.body;
     const newest = async () =>
       (await call<{ messages: object[] }>('GET', '/v1/messages', 'orders:read')).body.messages.at(-1);
-    // A message is told once every older transaction has ended, those of other tests on this server too.
+    // A message appears only after all older transactions end, including those of other tests on this server.
     await expect
       .poll(newest, { timeout: 20_000 })
       .toMatchObject({ type: 'credit.decided', decisionId, applicationId: 'p-1' });

@@ -195,7 +195,10 @@ export const versionsSchema = z
     ],
   });
 
-/** The versions of a model that the caller may see. @throws Problem `not-found` also where it is another area's */
+/**
+ * Returns a model's versions if the caller may see them.
+ * @throws Problem `not-found` if the model does not exist or belongs to another area
+ */
 export const visibleVersions = async (db: Db, principal: Principal, model: string): Promise<Version[]> => {
   const versions = await listVersions(db, model);
   if (!versions[0] || !mayUseArea(principal, versions[0].areaId))

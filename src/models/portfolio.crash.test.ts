@@ -17,7 +17,7 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => close?.());
 
-/** The months from one to another, as the days on which they begin. */
+/** Returns the first days of `count` consecutive months. */
 const monthsFrom = (year: number, month: number, count: number): string[] =>
   Array.from({ length: count }, (_, at) =>
     new Date(Date.UTC(year, month - 1 + at)).toISOString().slice(0, 10),
@@ -34,7 +34,7 @@ test('24 months, month by month: what is off is noticed when it can be known, an
     transaction(deps.pool, (tx) =>
       promote(deps, tx, version, { by: 'ana', reason: 'teste', at: new Date() }),
     );
-  // Nobody's six months are over.
+  // No contract has completed its six-month outcome window yet.
   await expect(learn('2025-06-01')).rejects.toThrow('expected good and bad outcomes to train on');
   await decide((await learn('2025-10-01')).version);
   const reasons: string[] = [];
@@ -47,7 +47,7 @@ test('24 months, month by month: what is off is noticed when it can be known, an
     reasons.push(asOf);
     const { version, role } = await learn(asOf);
     if (role !== 'challenger') continue;
-    // Beside the champion, on everybody who applied, explored people standing for the refused.
+    // Compare with the champion on all applicants, with explored ones representing the refused.
     const comparison = (await monitorModel(deps, model, { asOf }))?.report.comparison;
     const { champion, challenger, error = 1 } = comparison ?? {};
     const gain = (challenger?.auc ?? 0) - (champion?.auc ?? 1);
@@ -55,8 +55,8 @@ test('24 months, month by month: what is off is noticed when it can be known, an
     await decide(version);
     learned.push({ asOf, ranksBetter: gain > 2 * error });
   }
-  // The shock is in November 2025. Its last contracts begin in December and are ripe in June, those of the month that
-  // confirms it in July.
+  // The shock is in November 2025. That month's last contracts start in December and mature in June; those of
+  // the next month, which confirms it, mature in July.
   expect(reasons[0]).toBe('2026-08-01');
   // The first successor ranks as well as the champion, which the gate accepts with a better calibration. The second has
   // seen enough outcomes after the shock to rank better.

@@ -19,7 +19,7 @@ let lake: CreditLake;
 let deps: TrainDeps;
 let close: () => Promise<void>;
 beforeAll(async () => {
-  // Who applies later has no outcome yet when it is looked at.
+  // Later applications would have no matured outcome by the tests' as-of dates, so they are not generated.
   const days = { from: '2024-12-01', to: '2026-08-31', lastApplication: '2026-02-15' };
   ({ lake, deps, close } = await openCreditPortfolio(days));
 });
@@ -29,7 +29,7 @@ test('a version is learned, kept with its snapshots, and is the same when it is 
   const { version, role } = await trainModel(deps, model, { asOf: '2025-10-01', reason: 'teste' });
   expect({ role, objections: version.objections }).toEqual({ role: null, objections: [] });
   expect(version.evaluation.auc).toBeGreaterThan(0.75);
-  // The table goes on, and forgets what nobody names.
+  // Add rows, then expire every snapshot that is not tagged.
   const table = 'gold.resultados_credito';
   await lake.test.add(table, `(SELECT 'p-x' AS proposta_id, DATE '2026-01-01' AS data_contrato)`);
   await expireSnapshots({ ...lake.lake, clock: () => new Date(Date.now() + 1e10) }, table, {
@@ -47,7 +47,7 @@ test('a shock is noticed when outcomes can tell, and is a reason for a new versi
   const { alerts = [], figures = [] } = found?.report ?? {};
   expect(alerts).toContainEqual(expect.objectContaining({ month: '2025-12-01', severity: 'critical' }));
   expect(found?.retrain).toMatch(/real/);
-  // Nobody who applied since then is good yet, though most contracts pay.
+  // Later months have no actual figures, because their outcomes are immature.
   expect(figures.filter(({ real }) => real !== null).at(-1)?.month).toBe('2025-12-01');
   const { rows } = await deps.pool.query(`SELECT tipo FROM mensagens ORDER BY transacao, sequencia`);
   expect(rows.map(({ tipo }) => tipo)).toEqual(['model.trained', 'model.promoted', 'model.alert']);

@@ -10,7 +10,7 @@ export type Body<O extends Operation> = Part<O, 'body'>;
 export type ResponseOf<O extends Operation> = Api[O]['answer'];
 
 export type CallOptions<O extends Operation> = {
-  /** Of the path: `{ orderKey: 'ord_…' }`. */
+  /** Path parameters, such as `{ orderKey: 'ord_…' }`. */
   path?: Record<string, string>;
   query?: Query<O>;
   body?: Body<O>;
@@ -18,7 +18,10 @@ export type CallOptions<O extends Operation> = {
   signal?: AbortSignal;
 };
 
-/** Asks the API. @throws ApiProblem for every answer that is not a success, and where none comes */
+/**
+ * Calls the API.
+ * @throws ApiProblem on an error response or a network failure
+ */
 export type Call = <O extends Operation>(operation: O, options?: CallOptions<O>) => Promise<ResponseOf<O>>;
 
 const addressOf = (template: string, path: Record<string, string>, query: unknown): string => {
@@ -31,7 +34,7 @@ const addressOf = (template: string, path: Record<string, string>, query: unknow
   return parameters.length === 0 ? address : `${address}?${new URLSearchParams(parameters)}`;
 };
 
-/** Asks as who is signed in: the browser's cookie says who. `refused` is told when the API no longer takes it. */
+/** Creates an API client that authenticates with the session cookie. Calls `refused` on a 401. */
 export const createCall =
   ({ refused }: { refused: () => void }): Call =>
   async (operation, { path = {}, query, body, idempotencyKey, signal } = {}) => {

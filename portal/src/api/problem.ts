@@ -9,13 +9,13 @@ type Told = {
   reason?: string;
   violations?: Violation[];
   requestId?: string;
-  /** Seconds. */
+  /** The `Retry-After` header, in seconds. */
   retryAfter?: number;
 };
 
 /**
- * What the API answers in place of a success (RFC 9457). `type` is the last part of the problem's type; `no-answer`
- * where the API was not reached, `unknown` where what came is no problem document.
+ * An API error response (RFC 9457). `type` is the last segment of the problem's type URI, `no-answer` if the
+ * API was unreachable, or `unknown` if the body is not a problem document.
  */
 export class ApiProblem extends Error {
   readonly type: string;
@@ -49,7 +49,10 @@ const isViolation = (value: unknown): value is Violation =>
   'message' in value &&
   typeof value.message === 'string';
 
-/** Reads an answer that is no success. What a proxy on the way made up is a problem too, of an unknown type. */
+/**
+ * Parses an error response. A body that is not a problem document, such as a proxy's error page, gets the
+ * type `unknown`.
+ */
 export const problemOf = async (response: Response): Promise<ApiProblem> => {
   const text = await response.text().catch(() => '');
   const body = parsed(text);

@@ -11,7 +11,7 @@ const answers = [
   { value: 'nao', name: 'Não ajudou' },
 ];
 
-/** What somebody thinks of the page that they are on; whoever owns the product reads it under Administração. */
+/** Dialog for feedback on the current page. The feedback is listed under Administração. */
 export const FeedbackDialog = ({ onClose }: { onClose: () => void }) => {
   const { call } = useDesk();
   const [helpful, setHelpful] = useState('sim');

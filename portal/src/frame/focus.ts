@@ -13,7 +13,7 @@ export const useFocusRecovery = (): void => {
     const remember = ({ target }: FocusEvent): void => {
       last = target instanceof HTMLElement ? target : null;
     };
-    // Who clicks beside everything means to leave it.
+    // A click on the background clears the focus on purpose, so do not restore it.
     const forget = ({ target }: PointerEvent): void => {
       if (target instanceof Element && !target.closest(reachable)) last = null;
     };

@@ -24,7 +24,7 @@ import { type Section, useSections } from './sections.ts';
 const loadPalette = () => import('./palette.tsx');
 const Palette = lazy(loadPalette);
 
-/** What is around every page: the menu, the one search, who is signed in, and that the session has ended. */
+/** The layout around every page: menu, global search, user menu and session-expired dialog. */
 export const Frame = () => {
   const { may } = useDesk();
   const navigate = useNavigate();
@@ -36,7 +36,7 @@ export const Frame = () => {
   const mayCreate = may('orders:write');
   const search = (): void => setSearching(true);
   useFocusRecovery();
-  // What is typed right after Ctrl K must not be lost while the search is still on its way.
+  // Preload the search palette so that keys typed right after Ctrl+K are not lost.
   useEffect(() => {
     const timer = setTimeout(loadPalette, 1_000);
     return () => clearTimeout(timer);
@@ -73,7 +73,7 @@ export const Frame = () => {
             <ButtonLink
               to="/ordens/nova"
               className="wide-only"
-              // One filled button in sight: elsewhere the page has a main action of its own.
+              // Show only one filled button per page: other pages have their own primary action.
               variant={path === '/ordens' ? 'filled' : 'default'}
               leftSection={<IconPlus size={15} stroke={2} aria-hidden />}
             >
@@ -98,7 +98,7 @@ export const Frame = () => {
   );
 };
 
-/** Presses the button that sends the form or the dialog that one is in, else the form of the page. */
+/** Clicks the submit button of the focused form or dialog, or else of the page's form. */
 const sendForm = (): void => {
   const place =
     window.document.activeElement?.closest('form, [role="dialog"]') ??
@@ -106,12 +106,12 @@ const sendForm = (): void => {
   place?.querySelector<HTMLElement>('[type="submit"]')?.click();
 };
 
-/** The router marks a link whose page is shown; which section that page belongs to is told here. */
+/** Limits the router's active-link marking to exact matches; `isIn` decides which section is current. */
 const exactly = { exact: true };
 
 const isIn = (path: string, { to }: Pick<Section, 'to'>): boolean => path === to || path.startsWith(`${to}/`);
 
-/** So many things wait for a person; nothing else is counted in the menu. */
+/** Returns the menu's badge counts. Only items that need the user's attention are counted. */
 const useWaiting = (): Partial<Record<Section['to'], number>> => {
   const { expired, may } = useDesk();
   const reviews = useApiQuery('GET /v1/orders/counts', {
@@ -175,7 +175,7 @@ const Side = ({ shown, path }: { shown: readonly Section[]; path: string }) => {
   );
 };
 
-/** The menu of a phone, where the thumb is. */
+/** The bottom navigation bar on phones. */
 const Bottom = ({
   shown,
   path,
@@ -218,7 +218,7 @@ const BottomLink = ({ section, path }: { section: Section; path: string }) => (
   </Link>
 );
 
-/** Without a connection the page says how old it is. */
+/** Offline banner that shows how old the displayed data is. */
 const Lost = () => {
   const { lostAt } = useLive();
   return (

@@ -17,7 +17,10 @@ import '@mantine/spotlight/styles.layer.css';
 
 const [store, spotlight] = createSpotlight();
 
-/** Mantine chooses the first entry when the text changes, before the answer to it is there: it is chosen anew then. */
+/**
+ * Selects the first entry again once results arrive. Mantine only does so when the text changes, which is too
+ * early.
+ */
 const chooseFirst = (): HTMLElement | null => {
   const list = window.document.querySelector('.mantine-Spotlight-actionsList');
   const first = list?.querySelector<HTMLElement>('[data-action]') ?? null;
@@ -27,7 +30,10 @@ const chooseFirst = (): HTMLElement | null => {
   return first;
 };
 
-/** Finds everything: companies, orders, and what can be done. Without a text: recent orders and the pages. */
+/**
+ * The command palette: searches companies, orders and actions. With no text, it lists recent orders and
+ * pages.
+ */
 const Palette = ({ onClose }: { onClose: () => void }) => {
   const { may } = useDesk();
   const navigate = useNavigate();
@@ -46,9 +52,9 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
   const [company] = companies;
   const wanted = asked.toLocaleLowerCase('pt-BR');
   const pages = useSections().filter(({ name }) => name.toLocaleLowerCase('pt-BR').includes(wanted));
-  // What is shown answers an earlier text.
+  // True while the displayed results belong to an earlier query.
   const isOld = text.trim() !== asked || (asked.length > 1 && (found.isLoading || found.isPlaceholderData));
-  // Enter means what one has typed, not what happens to stand there: it waits for the answer.
+  // An Enter pressed on stale results is deferred until the results for the typed text arrive.
   const isWanted = useRef(false);
   const shown = [
     ...companies.map(({ document: cnpj }) => cnpj),
@@ -175,7 +181,7 @@ const Entry = ({ name, about, children }: { name: string; about?: string; childr
   </>
 );
 
-/** Below its company an order is told by its contract. */
+/** An order in the palette. When it is listed under its company, its contract is the label. */
 const OrderEntry = ({ order, isOfCompany }: { order: OrderSummary; isOfCompany: boolean }) => {
   const nameOf = useNames();
   const { tone, word } = orderState(order);

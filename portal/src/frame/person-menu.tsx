@@ -14,13 +14,13 @@ const schemes: readonly [MantineColorScheme, string][] = [
   ['dark', 'Escuro'],
 ];
 
-/** What a person sets for themselves, and the way out. `children`: the button that opens it. */
+/** The user menu, with preferences and sign-out. `children` is the button that opens it. */
 export const PersonMenu = ({
   children,
   more = [],
 }: {
   children: ReactElement;
-  /** Sections that have no place of their own in the menu of a phone. */
+  /** Sections that do not fit in the phone's bottom bar. */
   more?: readonly Section[];
 }) => {
   const navigate = useNavigate();

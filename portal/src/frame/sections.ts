@@ -13,7 +13,7 @@ import IconSettings from '@tabler/icons-react/icons/IconSettings';
 import { useApiQuery } from '../parts/api-query.ts';
 import { useDesk } from '../session/session.tsx';
 
-/** The parts of the portal, in the order of the menu; each is shown to who has its scope. */
+/** The portal's sections in menu order. Each is shown only to users with its scope. */
 export const sections = [
   { to: '/ordens', name: 'Ordens', scope: 'orders:read', group: null, Icon: IconFileText },
   { to: '/revisao', name: 'Revisão', scope: 'orders:review', group: null, Icon: IconChecklist },
@@ -31,7 +31,10 @@ export const sections = [
 
 export type Section = (typeof sections)[number];
 
-/** The parts that the person may see; a migration and the consórcio only where there is one. */
+/**
+ * Returns the sections that the user may see. Migration and consórcio appear only if the installation has
+ * them.
+ */
 export const useSections = (): readonly Section[] => {
   const { expired, may, person } = useDesk();
   const { data } = useApiQuery('GET /v1/migrations', { when: !expired && may('ops:read') });

@@ -3,7 +3,7 @@ import { useDesk } from '../session/session.tsx';
 import { Denied } from './missing.tsx';
 import { sections } from './sections.ts';
 
-/** Leads on to the first page that the person may see. */
+/** Redirects to the first page that the user may see. */
 export const Start = () => {
   const { may } = useDesk();
   const first = sections.find(({ scope }) => may(scope));

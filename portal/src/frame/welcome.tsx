@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { Notice } from '../parts/notice.tsx';
 import { signIn } from '../session/person.ts';
 
-/** Before anyone has signed in, and where signing in did not work. */
+/** The sign-in page. It also shows why a sign-in failed. */
 export const Welcome = ({ failure }: { failure: string | null }) => {
   const [isLeaving, setLeaving] = useState(false);
   const leave = (): void => {

@@ -7,13 +7,13 @@ const asProblem = (error: unknown): ApiProblem =>
     ? error
     : new ApiProblem({ type: 'page', status: 0, title: 'page', detail: String(error) });
 
-/** One thing that the person has done: at most one runs at a time, however often it is clicked. */
+/** Wraps an async user action and tracks its state. Calls made while it is running are ignored. */
 export const useAction = <Arguments extends unknown[]>(
   act: (...parts: Arguments) => Promise<void>,
 ): {
   run: (...parts: Arguments) => Promise<void>;
   busy: boolean;
-  /** The last one went well. */
+  /** True if the last run succeeded. */
   done: boolean;
   problem: ApiProblem | undefined;
   clear: () => void;
@@ -24,7 +24,7 @@ export const useAction = <Arguments extends unknown[]>(
     done: false,
   });
   const run = async (...parts: Arguments): Promise<void> => {
-    // State is only read at the next rendering: two clicks in one moment would both find it free.
+    // Use a ref, because state updates only on the next render and a double click would run the action twice.
     if (running.current) return;
     running.current = true;
     setState({ busy: true, done: false });
@@ -41,7 +41,10 @@ export const useAction = <Arguments extends unknown[]>(
   return { run, busy, done, problem, clear: () => setState({ busy: false, done: false }) };
 };
 
-/** An action after which the API may say something else: all that the page shows is asked for anew. */
+/**
+ * Like `useAction`, for mutations: on success it invalidates all queries, so that the page refetches its
+ * data.
+ */
 export const useChange: typeof useAction = (change) => {
   const queries = useQueryClient();
   return useAction(async (...parts) => {

@@ -1,14 +1,14 @@
-/** So many of a group; `all` and `majority` count its members. */
+/** The number of signers required from a group. `min` is a number, `all` or `majority`. */
 export type Requirement = { readonly id: number; readonly group: string; readonly min: string };
 
-/** People who sign together: all of these at once. */
+/** A signer combination. All of its requirements must be met together. */
 export type Alternative = {
   readonly id: number;
   readonly requires: readonly Requirement[];
-  /** What else it asks for, which can't be edited. */
+  /** A read-only description of additional conditions. */
   readonly note?: string;
 };
 
-/** How many sign, as the engine takes it. */
+/** Converts the form's signer count to the engine's format. */
 export const minOf = (text: string): number | 'all' | 'majority' =>
   text === 'all' || text === 'majority' ? text : Number(text);

@@ -5,11 +5,13 @@ import type { ApiProblem } from '../api/problem.ts';
 import { useDesk } from '../session/session.tsx';
 
 type Asked<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query' | 'body'> & {
-  /** false: it is not asked yet. */
+  /** If false, the request is not sent. */
   when?: boolean;
-  /** The last answer stays, dimmed by the page, while another question is asked. */
+  /** Whether to keep the previous response while a new request is loading. */
   keep?: boolean;
-  /** Asked again after so many milliseconds, as long as the answer, or why there is none, says so. */
+  /**
+   * Returns the polling interval in milliseconds, given the last response or error, or false to stop polling.
+   */
   again?: (answer: ResponseOf<O> | undefined, problem: ApiProblem | null) => number | false;
 };
 

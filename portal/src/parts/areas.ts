@@ -2,7 +2,10 @@ import { useDesk } from '../session/session.tsx';
 import { useApiQuery } from './api-query.ts';
 import type { Option } from './field.tsx';
 
-/** The areas that the person may use. `all`: any area, of which those that the desk has seen are listed. */
+/**
+ * Returns the areas that the user may use. If `all` is true, any area is allowed, and `choices` lists those
+ * seen so far.
+ */
 export const useAreas = (): { choices: readonly Option[]; all: boolean; isLoading: boolean } => {
   const { may } = useDesk();
   const { data, isLoading } = useApiQuery('GET /v1/areas', { when: may('orders:read') });
@@ -10,7 +13,7 @@ export const useAreas = (): { choices: readonly Option[]; all: boolean; isLoadin
   return { choices, all: data?.all ?? false, isLoading };
 };
 
-/** The area that new orders are for, with what it allows: the chosen one, or the only one that the person has. */
+/** Returns the area for new orders and its parameters: the chosen area, or the user's only one. */
 export const useArea = (chosen: string | undefined) => {
   const areas = useAreas();
   const only = areas.choices.length === 1 && !areas.all ? areas.choices[0]?.value : undefined;

@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 
 type Clicked = { onClick: () => void; disabled?: boolean };
 
-/** One more of a list, below it or beside its title. */
+/** A button that adds an item to a list. */
 export const AddButton = ({ children, ...button }: Clicked & { children: ReactNode }) => (
   <Button
     {...button}
@@ -18,14 +18,14 @@ export const AddButton = ({ children, ...button }: Clicked & { children: ReactNo
   </Button>
 );
 
-/** `what` it takes away, for who does not see where it stands. */
+/** A button that removes an item. `what` names the item for screen readers. */
 export const RemoveButton = ({ what, ...button }: Clicked & { what: string }) => (
   <ActionIcon {...button} aria-label={`Retirar ${what}`}>
     <IconX size={15} />
   </ActionIcon>
 );
 
-/** Puts a text on the clipboard, and says so with `done`. */
+/** A button that copies `text` to the clipboard and then shows the label `done`. */
 export const CopyText = ({
   text,
   done,

@@ -4,7 +4,10 @@ import type { ApiProblem } from '../api/problem.ts';
 import { Dialog } from './dialog.tsx';
 import { ProblemNotice } from './problem-notice.tsx';
 
-/** Asks before something that can't be taken back: names the thing, and says what follows. */
+/**
+ * A confirmation dialog for an irreversible action. The title names the target, and the children state the
+ * consequences.
+ */
 export const Confirm = ({
   title,
   action,
@@ -17,7 +20,7 @@ export const Confirm = ({
 }: {
   title: string;
   action: string;
-  /** The way out. */
+  /** Label of the cancel button. */
   keep?: string;
   busy: boolean;
   problem?: ApiProblem | undefined;

@@ -1,7 +1,10 @@
 import { Modal, type ModalProps } from '@mantine/core';
 import type { ReactNode } from 'react';
 
-/** A dialog with its title and its buttons. Mantine would put the title into a banner of the page. */
+/**
+ * A dialog with a title and buttons. It renders its own title, because Mantine's would add a banner landmark
+ * to the page.
+ */
 export const Dialog = ({
   title,
   actions,

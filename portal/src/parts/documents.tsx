@@ -7,7 +7,7 @@ import { ProblemNotice } from './problem-notice.tsx';
 
 const maxBytes = 20 * 1024 * 1024;
 
-/** Supporting documents, each a download. */
+/** Lists supporting documents as download links. */
 export const Documents = ({
   documents,
   address,
@@ -31,10 +31,10 @@ export const Documents = ({
   </ul>
 );
 
-/** A button that uploads a PDF or an image, and what went wrong with the last one. */
+/** Returns a button that uploads a PDF or an image, and a notice if the last upload failed. */
 export const useUpload = (label: string, send: (file: File) => Promise<void>) => {
   const upload = useChange(async (file: File) => {
-    // The server would close the connection in the middle of the upload, which reads as an outage.
+    // Check the size first: the server would close the connection mid-upload, which looks like an outage.
     if (file.size > maxBytes) throw new RangeError('too large');
     await send(file);
   });

@@ -11,10 +11,10 @@ import { createContext, type ReactNode, useContext, useId } from 'react';
 import type { Violation } from '../api/problem.ts';
 import { violationWords } from '../words/violations.ts';
 
-/** What the API found wrong with the form that is around a field. */
+/** Provides the API's validation errors to the fields of a form. */
 export const Violations = createContext<readonly Violation[]>([]);
 
-/** The id of the control at a place of the request, by which a summary leads to it. */
+/** Returns the DOM id of the field at a JSON pointer, so that the error summary can link to it. */
 export const fieldId = (pointer: string): string => `campo${pointer.replaceAll('/', '-')}`;
 
 export type FieldProps = {
@@ -22,16 +22,16 @@ export type FieldProps = {
   /** JSON pointer of the field in the request; its violations are shown here. */
   pointer?: string | undefined;
   hint?: ReactNode;
-  /** false: may be left empty, and says so. */
+  /** If false, the label marks the field as optional. */
   required?: boolean | undefined;
 };
 
-/** The names of a form's texts. */
+/** The names of a form state's string fields. */
 type TextOf<State> = { [Name in keyof State]: State[Name] extends string ? Name : never }[keyof State];
 
 /**
- * Ties fields to the texts of a form by their names: `<TextField label="Contrato" {...field('contractId')} />`. `place`
- * is where the form stands in the request.
+ * Binds inputs to a form's string fields by name: `<TextField label="Contrato" {...field('contractId')} />`.
+ * The last argument is the form's JSON pointer in the request.
  */
 export const fieldsOf =
   <State extends object>(state: State, change: (part: Partial<State>) => void, place = '') =>
@@ -41,7 +41,7 @@ export const fieldsOf =
     onChange: (value: string) => change({ ...({} as Partial<State>), [name]: value }),
   });
 
-/** What is said of a field in the same way everywhere. */
+/** Returns the props that all fields share: id, label, hint and validation errors. */
 const useField = ({ label, pointer, hint, required }: FieldProps) => {
   const violations = useContext(Violations);
   const own = useId();
@@ -65,7 +65,7 @@ const useField = ({ label, pointer, hint, required }: FieldProps) => {
 type Text = FieldProps & {
   value: string;
   onChange: (value: string) => void;
-  /** What the text stands for, such as the company of a CNPJ. */
+  /** The name that the text resolved to, such as the company of a CNPJ. */
   found?: string | null | undefined;
 } & Pick<
     TextInputProps,
@@ -99,7 +99,7 @@ export const TextField = ({ value, onChange, label, pointer, hint, required, fou
   />
 );
 
-/** In a narrow window there is no room for the name beside the text. */
+/** Shows the resolved name below the field in narrow windows, where it does not fit inside. */
 const FoundHint = ({ found, hint }: { found: string; hint: ReactNode }) => (
   <>
     <strong className="found-below">{found} </strong>
@@ -107,7 +107,7 @@ const FoundHint = ({ found, hint }: { found: string; hint: ReactNode }) => (
   </>
 );
 
-/** An amount of BRL as people write it: `125.000,00`. */
+/** A field for a BRL amount in Brazilian notation: `125.000,00`. */
 export const MoneyField = (field: Omit<Text, 'inputMode' | 'leftSection' | 'leftSectionWidth'>) => (
   <TextField {...field} inputMode="decimal" leftSection="R$" leftSectionWidth={38} />
 );
@@ -142,7 +142,7 @@ export const SelectField = ({
   empty,
   ...field
 }: Choice & {
-  /** What is said where nothing is chosen; absent: something always is. */
+  /** Label of the empty option. If omitted, there is no empty option. */
   empty?: string;
 }) => (
   <NativeSelect
@@ -156,7 +156,7 @@ export const SelectField = ({
   />
 );
 
-/** Two to four choices side by side; more are a list. */
+/** A segmented control for up to four options. With more, it falls back to a select. */
 export const SegmentField = ({ value, onChange, options, ...field }: Choice) => {
   const { id, label, error } = useField(field);
   if (options.length > 4 || options.length === 0)

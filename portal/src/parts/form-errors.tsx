@@ -11,8 +11,8 @@ const labelOf = (pointer: string): string | null => {
 };
 
 /**
- * What was wrong with a form that was sent, above it: takes the focus when it appears, and leads to each field. What
- * no field of the form stands for is told here alone.
+ * The error summary above a submitted form. It takes the focus when it appears and links to each invalid
+ * field. Errors that match no field are shown only here.
  */
 export const FormErrors = ({
   problem,

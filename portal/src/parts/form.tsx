@@ -1,6 +1,6 @@
 import type { ComponentProps } from 'react';
 
-/** A form that the page sends itself; what is wrong with a field is said by the API, not by the browser. */
+/** A form submitted by script. Browser validation is off, because the API validates the fields. */
 export const Form = ({
   send,
   ...form

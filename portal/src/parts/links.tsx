@@ -10,7 +10,7 @@ type Anchor = Omit<AnchorHTMLAttributes<HTMLAnchorElement>, 'style' | 'color'> &
 /** A button that leads to another page. */
 export const ButtonLink = createLink((props: Anchor & ButtonProps) => <Button component="a" {...props} />);
 
-/** Leads to a report on what a page shows, for who may ask for one. */
+/** Links to a report of the page's data. Shown only to users who may request reports. */
 export const ExportLink = ({ report, areaId }: { report: string; areaId: string | undefined }) =>
   useDesk().may('reports:write') && (
     <ButtonLink to="/relatorios" search={{ pedir: report, areaId }} variant="default" className="wide-only">

@@ -3,7 +3,10 @@ import { plainDocument } from '../format.ts';
 import { useDesk } from '../session/session.tsx';
 import { useApiQuery } from './api-query.ts';
 
-/** Platforms, methods and acts by their names; a key that the domains no longer have stays as it is. */
+/**
+ * Returns a lookup of display names for platforms, signature methods and acts. An unknown key is returned
+ * unchanged.
+ */
 export const useNames = (): ((key: string) => string) => {
   const { may } = useDesk();
   const { data } = useApiQuery('GET /v1/domains', { when: may('orders:read') });
@@ -11,14 +14,14 @@ export const useNames = (): ((key: string) => string) => {
   return (key) => named.find((one) => one.key === key)?.name ?? key;
 };
 
-/** Areas by their names. */
+/** Returns a lookup of area names by id. */
 export const useAreaNames = (): ((areaId: string) => string) => {
   const { may } = useDesk();
   const { data } = useApiQuery('GET /v1/areas', { when: may('orders:read') });
   return (areaId) => data?.items.find((one) => one.areaId === areaId)?.name ?? areaId;
 };
 
-/** The company of a CNPJ, as soon as all of it is written. */
+/** Looks up a company once its CNPJ is fully typed. */
 export const useCompany = (text: string): Company | undefined => {
   const { may } = useDesk();
   const cnpj = plainDocument(text);

@@ -1,3 +1,3 @@
-/** An id for one more item of a list, by which the page tells items apart. */
+/** Returns an unused id for a new list item. */
 export const nextId = (items: readonly { id: number }[]): number =>
   Math.max(0, ...items.map(({ id }) => id)) + 1;

@@ -3,8 +3,8 @@ import IconX from '@tabler/icons-react/icons/IconX';
 import { type ReactNode, useEffect, useRef } from 'react';
 
 /**
- * A page: its title in the window and as its heading, which takes the focus when the page is come to. Left is what
- * one works on; `panel`, on the right or below, is what it means.
+ * The page layout. It sets the window title and focuses the heading on arrival. The main content is on the
+ * left, and `panel` is on the right or below.
  */
 export const Page = ({
   title,
@@ -16,9 +16,9 @@ export const Page = ({
   children,
 }: {
   title: string;
-  /** The list beside the page has the same title: here it is only for who does not see that. */
+  /** True if a list next to the page already shows the title, so the heading is only for screen readers. */
   isListed?: boolean;
-  /** The way to here, above the title. */
+  /** Breadcrumbs, shown above the title. */
   above?: ReactNode;
   about?: ReactNode;
   actions?: ReactNode;
@@ -54,7 +54,7 @@ export const Page = ({
   );
 };
 
-/** What one chooses from, left of a page, or above it in a narrow window. `children`: the page. */
+/** A layout with a selection list left of the page (`children`), or above it in a narrow window. */
 export const WithList = ({
   title,
   label,
@@ -89,11 +89,11 @@ export const Panel = ({
 }: {
   label: string;
   title?: ReactNode;
-  /** At the end of the bar, before the way to close it. */
+  /** Controls at the end of the title bar, before the close button. */
   tools?: ReactNode;
   close?: (() => void) | undefined;
   foot?: ReactNode;
-  /** For facts alone. */
+  /** Use the narrow width, for panels that only list facts. */
   narrow?: boolean;
   children: ReactNode;
 }) => (
@@ -111,7 +111,7 @@ export const Panel = ({
         </span>
       </div>
     )}
-    {/* Scrolled by keyboard too. */}
+    {/* Focusable, so that it can be scrolled by keyboard. */}
     {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls has to be reachable */}
     <section className="panel-content" tabIndex={0} aria-label={`${label}: conteúdo`}>
       {children}

@@ -10,12 +10,14 @@ const marks: Record<PresentedPerson['standing'], { tone: Tone; label: string }> 
   blocked: { tone: 'bad', label: 'Não pode assinar' },
 };
 
-/** A person's standing as a sign. Nobody is shown as a signer of an order that may not be signed. */
+/** An icon for a person's signing status. Nobody is shown as a signer if the order cannot be signed. */
 export const StandingGlyph = ({ person, signable }: { person: PresentedPerson; signable: boolean }) => (
   <Glyph {...marks[person.standing === 'signs' && !signable ? 'not_needed' : person.standing]} />
 );
 
-/** The people of a party, briefly: whether each may sign and why, or what `told` says instead. */
+/**
+ * Lists a party's people with their signing status and notes. If given, `told` supplies the notes instead.
+ */
 export const People = ({
   party,
   signable = false,

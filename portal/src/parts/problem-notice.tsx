@@ -4,7 +4,7 @@ import type { ApiProblem } from '../api/problem.ts';
 import { problemWords } from '../words/problems.ts';
 import { Notice } from './notice.tsx';
 
-/** A problem of the API in words, with what to do and, where it is ours to look into, its request id. */
+/** Shows an API error with advice and, for a server error, the request id for support. */
 export const ProblemNotice = ({
   problem,
   retry,
@@ -14,7 +14,7 @@ export const ProblemNotice = ({
   retry?: (() => unknown) | undefined;
   children?: ReactNode;
 }) => {
-  // The frame says it, with the way to sign in again.
+  // The frame already shows a dialog for an expired session.
   if (problem.type === 'unauthenticated') return null;
   const { title, advice } = problemWords(problem);
   return (

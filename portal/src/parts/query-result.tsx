@@ -11,7 +11,7 @@ export const QueryResult = <Data,>({
   children,
 }: {
   to: Pick<UseQueryResult<Data, ApiProblem>, 'data' | 'error' | 'isLoading' | 'refetch'>;
-  /** Said to who does not see that something loads. Absent: there is room for nothing. */
+  /** The loading text for screen readers. If omitted, no placeholder is shown. */
   waiting?: string;
   children: (data: Data) => ReactNode;
 }) => (

@@ -11,11 +11,11 @@ const usual = [
   { value: 'all', label: 'todos' },
 ];
 
-/** How many may sign, with the number that a rule has already. */
+/** Returns the options for the number of signers, including the rule's current value. */
 const minsWith = (min: string) =>
   usual.some(({ value }) => value === min) ? usual : [{ value: min, label: min }, ...usual];
 
-/** Who signs by a rule, as sentences that one edits: "2 de Diretoria, ou 1 de Presidência". */
+/** Edits a rule's signers as sentences: "2 de Diretoria, ou 1 de Presidência". */
 export const RuleSentences = ({
   groups,
   nameOf,
@@ -27,7 +27,7 @@ export const RuleSentences = ({
   /** A group's display name, if it has one. */
   nameOf?: NameOf;
   alternatives: readonly Alternative[];
-  /** Whether there may be more or fewer of them, too. */
+  /** Whether to show the buttons that add and remove alternatives and requirements. */
   isOpen?: boolean;
   onChange: (alternatives: readonly Alternative[]) => void;
 }) => {

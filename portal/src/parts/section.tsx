@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-/** A part of a page with its heading and, at its end, what can be done with it. */
+/** A page section with a heading. `aside` holds actions at the end of the heading row. */
 export const Section = ({
   title,
   aside,
@@ -19,7 +19,7 @@ export const Section = ({
   </section>
 );
 
-/** Names with their values. What is null is left out. */
+/** A list of labels and values. Rows with a null or undefined value are omitted. */
 export const Facts = ({ rows }: { rows: readonly (readonly [name: string, value: ReactNode])[] }) => (
   <dl className="facts">
     {rows

@@ -6,14 +6,14 @@ import IconX from '@tabler/icons-react/icons/IconX';
 import type { ReactNode } from 'react';
 import type { State, Tone } from '../words/order-state.ts';
 
-/** A state: one dot and its word. `tinted`: the word has the colour too, at the head of a verdict. */
+/** A status label with a coloured dot. `tinted` colours the text too, as at the top of a verdict. */
 export const StateWord = ({
   tone,
   tinted = false,
   detail,
   children,
 }: {
-  /** `data`: the colour of charts, in their legend. */
+  /** The dot's colour. `data` is the chart colour, for legends. */
   tone: Tone | 'data';
   tinted?: boolean;
   detail?: string | undefined;
@@ -27,7 +27,7 @@ export const StateWord = ({
 
 const glyphs = { good: IconCheck, bad: IconX, warn: IconQuestionMark, off: IconMinus, run: IconClock };
 
-/** The same as a sign before a name; `label` says it to who does not see it. */
+/** A status icon. `label` is its text for screen readers. */
 export const Glyph = ({ tone, label }: { tone: Tone; label: string }) => {
   const Sign = glyphs[tone];
   return (
@@ -37,7 +37,7 @@ export const Glyph = ({ tone, label }: { tone: Tone; label: string }) => {
   );
 };
 
-/** The answer, before everything that explains it. */
+/** The headline result, shown above its explanation. */
 export const Verdict = ({
   tone,
   word,

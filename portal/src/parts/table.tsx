@@ -3,13 +3,13 @@ import type { MouseEvent, ReactNode } from 'react';
 export type Column<Item> = {
   readonly name: string;
   readonly of: (item: Item) => ReactNode;
-  /** `number`: digits stand below each other; `wide-only`: a phone has no room for it. */
+  /** CSS classes: `number` aligns digits, and `wide-only` hides the column on phones. */
   readonly className?: string;
-  /** Above it in place of its name. */
+  /** Header content to show instead of `name`. */
   readonly head?: ReactNode;
 };
 
-/** A row an item, which its first column names. */
+/** A table with one row per item. The first column is the row header. */
 export const Table = <Item,>({
   items,
   columns,
@@ -24,9 +24,9 @@ export const Table = <Item,>({
   columns: readonly Column<Item>[];
   keyOf: (item: Item) => string | number;
   isChosen?: (item: Item) => boolean;
-  /** Where a row can be clicked as a whole, beside what in it is a link or a button. */
+  /** Click handler for the whole row. */
   pick?: (item: Item, event: MouseEvent) => void;
-  /** What is said where there is no item. */
+  /** The message shown if there are no items. */
   empty?: string;
   className?: string;
   label?: string;

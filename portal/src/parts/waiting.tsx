@@ -2,7 +2,7 @@ import { Skeleton } from '@mantine/core';
 
 const widths = [62, 48, 70, 54, 66, 58];
 
-/** Something that loads, in the shape of a table. It appears after 0.3 s: what is quick should not flicker. */
+/** A table-shaped loading skeleton. It appears after 0.3 s, so that fast loads do not flicker. */
 export const Waiting = ({ for: what, while: isLoading }: { for: string; while: boolean }) => (
   <div role="status" className={isLoading ? 'waiting' : 'hidden'}>
     {isLoading && (

@@ -1,21 +1,23 @@
 import { useCallback, useRef, useState } from 'react';
 import { useDesk } from './session.tsx';
 
-/** What was filled in, and what of it was sent last, under which Idempotency-Key. */
+/** A form's state, with its last submitted request and that request's Idempotency-Key. */
 type Draft<State> = { readonly state: State; readonly sent: { text: string; key: string } | undefined };
 
 type Drafts = { readonly by: string; readonly forms: Readonly<Record<string, Draft<unknown> | undefined>> };
 
-/** What outlives a reload, or the way to the issuer and back: in this tab alone, and gone with it. */
+/**
+ * The sessionStorage key of the drafts. They survive a reload or a sign-in redirect, but not closing the tab.
+ */
 const place = 'lastro.drafts';
 
-/** The drafts of a person; those of somebody else who used this tab are as good as absent. */
+/** Reads a user's drafts. Drafts left in this tab by another user are ignored. */
 const draftsOf = (by: string): Drafts => {
   try {
     const all = JSON.parse(window.sessionStorage.getItem(place) ?? 'null') as Drafts | null;
     if (all?.by === by) return all;
   } catch {
-    // Some private windows keep nothing.
+    // Storage is unavailable in some private windows.
   }
   return { by, forms: {} };
 };
@@ -24,16 +26,16 @@ const keep = (drafts: Drafts): void => {
   try {
     window.sessionStorage.setItem(place, JSON.stringify(drafts));
   } catch {
-    // Nor does a browser without space: then drafts are lost with the page.
+    // If storage is full or unavailable, drafts last only as long as the page.
   }
 };
 
 /**
- * The state of a form that is not lost: what the person had filled in under this name before a reload, a way back or
- * a session that ended, else `initial`. `forget` when it was sent. Kept in this tab until it is closed.
+ * Form state that survives a reload, back navigation or session expiry until the tab is closed. Starts from
+ * the draft saved under `name`, or else from `initial`. Call `forget` after submitting.
  *
- * `keyOf` is the Idempotency-Key of a request: the same one for as long as the request stays the same, so that a second
- * click, or a try after a lost answer and a reload, is answered with what the first one did.
+ * `keyOf` returns a request's Idempotency-Key. The key stays the same while the request does, so a double
+ * click, or a retry after a lost response and a reload, gets the first attempt's result.
  */
 export const useDraft = <State>(name: string, initial: () => State) => {
   const by = useDesk().person.id;

@@ -4,10 +4,13 @@ import type { OrderPage, OrderSummary } from '../../../src/client/openapi.ts';
 import { useDesk } from './session.tsx';
 
 type Live = {
-  /** Orders that came since `seen`. A list never moves under the pointer: they are offered instead. */
+  /**
+   * Number of orders created since `seen` was called. Lists offer to show them instead of shifting under the
+   * pointer.
+   */
   readonly created: number;
   readonly seen: () => void;
-  /** Since when there is no connection, and with it the age of what is shown; null: there is one. */
+  /** When the connection was lost, or null while connected. */
   readonly lostAt: string | null;
 };
 
@@ -19,7 +22,7 @@ const retryMs = 3_000;
 
 type OrderEvent = { orderKey: string; change: string; order: OrderSummary };
 
-/** Keeps what is on the page true while somebody looks at it: the server tells what changes (`GET /v1/events`). */
+/** Keeps the page's data current with server-sent events (`GET /v1/events`) while the tab is visible. */
 export const LiveProvider = ({ children }: { children: ReactNode }) => {
   const { expired } = useDesk();
   const queries = useQueryClient();
@@ -29,22 +32,24 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
   const isVisible = useVisible();
   // biome-ignore lint/correctness/useExhaustiveDependencies: another try is another connection
   useEffect(() => {
-    // A browser has six connections for a host: a tab that nobody looks at holds none of them.
+    // Browsers allow six connections per host, so a hidden tab does not hold one.
     if (expired || !isVisible) return;
     const source = new EventSource('/v1/events?topics=orders,reports');
-    // A first answer that is still on its way may be older than the event, and would stay: it is asked for anew.
+    // Cancel before invalidating: a first request still in flight may predate the event, and its stale result
+    // would be kept.
     const again = (...queryKey: unknown[]): void =>
       void queries.cancelQueries({ queryKey }).then(() => queries.invalidateQueries({ queryKey }));
     let retry: ReturnType<typeof setTimeout>;
     source.onerror = () => {
       setLostAt((since) => since ?? new Date().toISOString());
-      // Browsers come back by themselves where a connection breaks, but not after an answer such as 503.
+      // EventSource reconnects by itself after a dropped connection, but not after an error response such as
+      // 503.
       if (source.readyState === EventSource.CLOSED)
         retry = setTimeout(() => setTries((count) => count + 1), retryMs);
     };
     source.onopen = () => {
       setLostAt(null);
-      // Nobody tells of what changed before there was a connection.
+      // Refetch, because changes made while disconnected are not replayed.
       void queries.invalidateQueries({
         predicate: ({ queryKey: [operation] }) => String(operation).startsWith('GET '),
       });
@@ -57,7 +62,8 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
         (page) =>
           page && { ...page, items: page.items.map((one) => (one.orderKey === orderKey ? order : one)) },
       );
-      // A list that is shown stays as it is; whoever comes to one from now on has it asked for anew.
+      // Mark the lists as stale without refetching: a visible list stays still, and reloads on the next
+      // visit.
       void queries.invalidateQueries({ queryKey: ['GET /v1/orders'], refetchType: 'none' });
       again('GET /v1/orders/{orderKey}', { orderKey });
       again('GET /v1/orders/counts');

@@ -1,14 +1,14 @@
 /**
- * Somebody who is signed in. The server speaks with the issuer and keeps the tokens; the browser has a cookie that no
- * script can read. See `src/platform/http/session/session.ts`.
+ * The signed-in user. The server talks to the identity provider and stores the tokens; the browser has only
+ * an HttpOnly cookie. See `src/platform/http/session/session.ts`.
  */
 export type Person = {
   readonly id: string;
   readonly name: string;
   readonly scopes: readonly string[];
-  /** The CNPJs and CPFs of the bank's clients whom they represent. */
+  /** The CNPJs and CPFs of the bank's clients that the user represents. */
   readonly clients?: readonly string[];
-  /** When they have to sign in again, whatever they do. */
+  /** When the session expires, regardless of activity. */
   readonly expiresAt: string;
   readonly hasConsorcio: boolean;
 };
@@ -19,17 +19,23 @@ const ask = async (path: string, init: RequestInit = {}): Promise<unknown> => {
   return answer.json();
 };
 
-/** Who uses this browser; null: nobody has signed in. @throws Error where the server does not answer */
+/**
+ * Returns the signed-in user, or null if there is none.
+ * @throws Error if the request fails
+ */
 export const readPerson = async (): Promise<Person | null> =>
   ((await ask('/session')) as { person: Person | null }).person;
 
-/** Leaves for the issuer, which sends the person back to this very page. */
+/** Redirects to the identity provider, which returns the user to the current page. */
 export const signIn = (): void => {
   const { pathname, search, hash } = window.location;
   window.location.assign(`/session/start?${new URLSearchParams({ returnTo: pathname + search + hash })}`);
 };
 
-/** Ends the session, `everywhere` those in the person's other browsers too, and leaves for the issuer to end its own. */
+/**
+ * Ends the session (in all of the user's browsers if `everywhere` is true), then redirects to the identity
+ * provider's sign-out.
+ */
 export const signOut = async (everywhere: boolean): Promise<void> => {
   const { location } = (await ask('/session/end', {
     method: 'POST',

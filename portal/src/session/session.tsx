@@ -2,7 +2,7 @@ import { createContext, type ReactNode, useContext, useEffect, useMemo, useState
 import { type Call, createCall } from '../api/client.ts';
 import type { Person } from './person.ts';
 
-/** What the server says of itself; see `src/platform/http/portal.ts`. */
+/** The settings that the server publishes to the portal; see `src/platform/http/portal.ts`. */
 export type Settings = { readonly archiveOlderThan: string };
 
 type Desk = {
@@ -10,7 +10,7 @@ type Desk = {
   readonly settings: Settings;
   readonly call: Call;
   readonly may: (scope: string) => boolean;
-  /** The API takes the session no more; pages stay as they are until the person signs in again. */
+  /** True once the session has expired. Pages keep their content until the user signs in again. */
   readonly expired: boolean;
 };
 

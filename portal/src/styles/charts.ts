@@ -1,4 +1,4 @@
-/** What charts have in common: quiet axes, and a tooltip in the page's colours. */
+/** Axis and tooltip styles shared by all charts, in the page's colours. */
 export const axis = {
   tick: { fill: 'var(--soft)', fontSize: 12 },
   axisLine: false,

@@ -1,13 +1,14 @@
 import { createTheme, type MantineColorsTuple } from '@mantine/core';
 
-// Colours are CSS variables of `tokens.css`, for both themes: Mantine only has to know the name.
+// `tokens.css` defines the colours of both themes as CSS variables, so Mantine needs only the variable's
+// name.
 const accent = Array.from({ length: 10 }, () => 'var(--filled)') as unknown as MantineColorsTuple;
 
 const small = { defaultProps: { size: 'sm' } };
 
 /**
- * Mantine's defaults in the design's measures. What Mantine would write into a `<style>` of the page stands in
- * `mantine.css` instead: the portal's policy allows no style that is not a file of its own.
+ * The Mantine theme. The styles that Mantine would inject as a `<style>` element are in `mantine.css`
+ * instead, because the portal's Content Security Policy forbids inline styles.
  */
 export const theme = createTheme({
   primaryColor: 'accent',

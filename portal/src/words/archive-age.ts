@@ -6,7 +6,7 @@ const units: Record<string, [one: string, many: string]> = {
 
 const small = ['', 'um', 'dois', 'três', 'quatro', 'cinco', 'seis', 'sete', 'oito', 'nove', 'dez'];
 
-/** The age from which orders are archived, in words: `6mo` is "seis meses". */
+/** Formats the archiving age in Portuguese: `6mo` becomes "seis meses". */
 export const archiveAge = (text: string): string => {
   const [, digits = '', unit = ''] = /^(\d+)(d|mo|y)$/.exec(text) ?? [];
   const [one, many] = units[unit] ?? [];

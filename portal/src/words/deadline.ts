@@ -3,7 +3,7 @@ import type { State } from './order-state.ts';
 
 const hour = 3_600_000;
 
-/** How long there is until a deadline: red within four hours, amber within a day. */
+/** Describes the time left until a deadline: red within four hours, amber within a day. */
 export const deadline = (iso: string, now = new Date()): State => {
   const left = new Date(iso).getTime() - now.getTime();
   if (left <= 0) return { tone: 'bad', word: 'venceu' };

@@ -1,17 +1,18 @@
 import type { OrderParty, OrderPerson } from '../../../src/client/openapi.ts';
 
-// The server words every decision (`presentation`). These are only the helpers for lists of names.
+// The server provides the text of every decision (`presentation`). This file has only helpers for lists and
+// names.
 
 const all = new Intl.ListFormat('pt-BR', { type: 'conjunction' });
 
-/** `o valor, a plataforma e o meio`, in the order given. */
+/** Joins items in the given order: `o valor, a plataforma e o meio`. */
 export const listed = (items: readonly string[]): string => all.format(items);
 
-/** `Ana, Bruno e Carla`, sorted by name. */
+/** Sorts and joins names: `Ana, Bruno e Carla`. */
 export const together = (names: readonly string[]): string =>
   all.format(names.toSorted((one, other) => one.localeCompare(other, 'pt-BR')));
 
-/** First names, for a place where the full name has just been read; the full name if two people share the first. */
+/** Returns a lookup of first names by person id. It gives the full name if two people share a first name. */
 export const shortNames = (people: readonly Pick<OrderPerson, 'id' | 'name'>[]): ((id: string) => string) => {
   const first = (name: string | null): string => name?.split(' ')[0] ?? '';
   return (id) => {
@@ -25,7 +26,7 @@ export const shortNames = (people: readonly Pick<OrderPerson, 'id' | 'name'>[]):
 export const remedyText = ({ steps }: { steps: readonly { text: string }[] }): string =>
   steps.map(({ text }) => text).join('; ');
 
-/** A group by its name; "grupo A" if it has only a letter. */
+/** Returns a group's display name. A name shorter than three characters gets a prefix: "grupo A". */
 export const groupName = (group: string): string => (group.length < 3 ? `grupo ${group}` : group);
 
 /** The people whom a party's presentation lists, in its order. */

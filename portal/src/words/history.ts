@@ -75,7 +75,10 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
   }
 };
 
-/** Partners that answered in the same minute are one line. What the simulation asked before is part of the order, too. */
+/**
+ * Returns history lines for partner responses, one per minute. Responses fetched by the simulation are dated
+ * at the order's creation.
+ */
 const answerLines = ({ evidence, timeline, createdAt }: Order): Line[] => {
   const first = timeline[0]?.at ?? createdAt;
   const answers = evidence.map((one) => ({
@@ -89,7 +92,7 @@ const answerLines = ({ evidence, timeline, createdAt }: Order): Line[] => {
   });
 };
 
-/** Who was told, by minute and channel. */
+/** Returns history lines for the notifications sent, grouped by minute, template and channel. */
 const toldLines = ({ notifications, parties }: Order): Line[] => {
   const names = new Map(parties.flatMap(({ people }) => people.map(({ id, name }) => [id, name] as const)));
   const groups = Map.groupBy(
@@ -120,7 +123,7 @@ const signatureLines = ({ signing }: Order): Line[] =>
     ...(reason ? { reason: `Não conta: ${rejectionWords[reason]}` } : {}),
   }));
 
-/** What happened to an order, in sentences, the oldest first. */
+/** Returns an order's history as sentences, oldest first. */
 export const historyOf = (order: Order): Line[] =>
   [
     ...signatureLines(order),

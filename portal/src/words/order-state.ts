@@ -2,14 +2,17 @@ import type { OrderPresentation, OrderSummary } from '../../../src/client/openap
 import { counted } from '../format.ts';
 import { partner, upperFirst } from './words.ts';
 
-/** Green: may be signed. Red: may not. Amber: waits for somebody. Grey: over. `run`: being worked on. */
+/**
+ * A status colour. `good` (green): can be signed. `bad` (red): cannot. `warn` (amber): waiting for someone.
+ * `off` (grey): ended. `run`: in progress.
+ */
 export type Tone = 'good' | 'bad' | 'warn' | 'off' | 'run';
 
 export type State = { readonly tone: Tone; readonly word: string; readonly detail?: string };
 
 type Failure = NonNullable<OrderSummary['failureReason']>;
 
-/** Why there is no quorum, as briefly as a list has room for. */
+/** Short labels of the reasons for no quorum, for use in lists. */
 const briefly: Partial<Record<Failure, string>> = {
   no_representatives: 'sem representantes',
   all_reserved: 'todos com ressalva',
@@ -23,7 +26,7 @@ const briefly: Partial<Record<Failure, string>> = {
   person_incapable: 'pessoa não assina por si',
 };
 
-/** A reason for there being no quorum as the title of a group of orders. */
+/** Returns a reason for no quorum as a capitalised label. */
 export const failureWords = (reason: string): string => upperFirst(briefly[reason as Failure] ?? reason);
 
 const signingWords: Record<NonNullable<OrderSummary['signingState']>, State> = {

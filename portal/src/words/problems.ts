@@ -76,7 +76,7 @@ const byReason: Record<string, Words> = {
   notified_recently: { title: 'Já houve um aviso há menos de 10 minutos' },
 };
 
-/** What a problem of the API is called, and what to do about it. */
+/** Returns the Portuguese title and advice for an API error. */
 export const problemWords = ({
   type,
   status,

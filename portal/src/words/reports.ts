@@ -3,10 +3,10 @@ import { count, counted, document, instantAfterVerb, instantInWords } from '../f
 import type { State } from './order-state.ts';
 import { lowerFirst } from './words.ts';
 
-/** The kinds of report as people look for them: three groups, each kind a few words and what it holds. */
+/** The report kinds as the gallery shows them: three groups, with a short name and description per kind. */
 export const reportGroups: readonly {
   readonly name: string;
-  /** Of what its kinds tell; absent: they tell of orders. */
+  /** The suffix of the titles of this group's kinds. Defaults to "das ordens". */
   readonly of?: string;
   readonly kinds: readonly { readonly kind: string; readonly name: string; readonly about: string }[];
 }[] = [
@@ -46,7 +46,7 @@ export const reportGroups: readonly {
   },
 ];
 
-/** A kind where it stands alone: `Ordens de um cliente`, `Participantes de uma ordem`. */
+/** Returns a report kind's full title: `Ordens de um cliente`, `Participantes de uma ordem`. */
 export const kindTitle = (kind: string): string => {
   for (const { of, kinds } of reportGroups) {
     const found = kinds.find((one) => one.kind === kind);
@@ -58,7 +58,7 @@ export const kindTitle = (kind: string): string => {
   return kind;
 };
 
-/** What a report is of: `Ordens de 12.ABC.345/01DE-35`. */
+/** Returns a report's title, including its subject: `Ordens de 12.ABC.345/01DE-35`. */
 export const reportTitle = (
   { request: { kind, parameters } }: Pick<Report, 'request'>,
   areaName: (areaId: string) => string,
@@ -80,7 +80,7 @@ export const reportFailure: Record<NonNullable<Report['failure']>['reason'], str
   technical: 'Falha nossa, já registrada',
 };
 
-/** Where a report stands. */
+/** Returns a report's status label. */
 export const reportState = ({ status, rows, failure, expiresAt }: Report): State => {
   switch (status) {
     case 'queued':
@@ -98,7 +98,7 @@ export const reportState = ({ status, rows, failure, expiresAt }: Report): State
   }
 };
 
-/** How far a running report is, `0` to `1`; null where nobody knows how much there is to do. */
+/** Returns a running report's progress from 0 to 1, or null if the total is unknown. */
 export const progressOf = ({ progress: { rows, expectedRows } }: Report): number | null =>
   rows === null || !expectedRows ? null : Math.min(1, rows / expectedRows);
 
@@ -109,7 +109,7 @@ export const progressWords = ({ progress: { rows, expectedRows } }: Report): str
       ? `${count(rows)} de ${count(expectedRows)} linhas`
       : `${count(rows)} linhas`;
 
-/** What a file holds and what it does not, so that an empty one is no riddle. */
+/** Describes which orders a report covers, so that users understand why one is empty. */
 export const coverageWords = ({ coverage }: Pick<Report, 'coverage'>): string | null => {
   if (!coverage) return null;
   const has = (source: 'desk' | 'operational' | 'archive'): boolean => coverage.sources.includes(source);

@@ -1,6 +1,6 @@
 import { type Patterns, translated } from './words.ts';
 
-/** What the API finds wrong with a field, in Portuguese. Each pattern is a message of the API's own checks. */
+/** Portuguese translations of the API's validation messages, by pattern. */
 const patterns: Patterns = [
   [/^expected a CPF or a CNPJ/, () => 'Informe um CPF ou um CNPJ válido.'],
   [/^expected a CPF/, () => 'Informe um CPF válido, com 11 dígitos.'],
@@ -89,6 +89,8 @@ const patterns: Patterns = [
   ],
 ];
 
-/** A violation in words; one that is not known here is shown as the API says it. */
+/**
+ * Translates a validation message into Portuguese. An unrecognised one is quoted inside a generic message.
+ */
 export const violationWords = (message: string): string =>
   translated(patterns, message) ?? `Valor não aceito (${message}).`;

@@ -10,7 +10,7 @@ export const partner: Record<string, string> = {
   notifications: 'notificações',
 };
 
-/** A partner at the beginning of a line: `Cadastro único`. */
+/** Returns a partner's capitalised display name: `Cadastro único`. */
 export const partnerName = (key: string): string => upperFirst(partner[key] ?? key);
 
 export const upperFirst = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
@@ -23,7 +23,7 @@ export const personStatus: Record<OrderPerson['status'], string> = {
   blocked: 'Não pode assinar',
 };
 
-/** What the engine has found against a person, or against their part in a group. */
+/** Labels of the engine's reasons against a person or their group membership. */
 export const personReason: Record<string, string> = {
   value_limit: 'Valor acima da alçada',
   period_limit: 'Alçada do período esgotada',
@@ -58,7 +58,7 @@ export const parameterName = {
   orderId: 'Número da ordem',
 } as const;
 
-/** The status of an order in the archive, in the words of its data model. */
+/** Labels of the archived orders' statuses, keyed by the values in the archive. */
 export const archivedStatus: Record<string, string> = {
   concluida: 'Concluída',
   cancelada: 'Cancelada',
@@ -66,10 +66,10 @@ export const archivedStatus: Record<string, string> = {
   recusada: 'Recusada',
 };
 
-/** What the API says in English, as patterns with their words in Portuguese. */
+/** Patterns that match English API messages, each with a function that builds the Portuguese text. */
 export type Patterns = readonly (readonly [RegExp, (...parts: string[]) => string])[];
 
-/** A text of the API in words; undefined: it is not known here. */
+/** Translates an API message, or returns undefined if no pattern matches. */
 export const translated = (patterns: Patterns, text: string): string | undefined => {
   for (const [pattern, words] of patterns) {
     const found = pattern.exec(text);
@@ -78,11 +78,11 @@ export const translated = (patterns: Patterns, text: string): string | undefined
   return undefined;
 };
 
-/** What a company or a person is called: by their name, where it is known. */
+/** Returns a party's name or, if that is unknown, its formatted CNPJ or masked CPF. */
 export const partyName = ({ name, document }: { name: string | null; document: string }): string =>
   name ?? written(document);
 
-/** What is to be signed, and for how much: `Contratar crédito, R$ 125.000,00`. */
+/** Describes an order's act and amount: `Contratar crédito, R$ 125.000,00`. */
 export const actWords = (
   { power, amountCents }: Pick<OrderSummary, 'power' | 'amountCents'>,
   nameOf: (key: string) => string,

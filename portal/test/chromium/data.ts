@@ -11,7 +11,7 @@ import { as, button, desk, inaccessible, link, page, verdict } from './fixture.t
 
 const model = giro(modelKit);
 
-/** Two versions of a credit model, the first of which decides. */
+/** Trains two versions of a credit model and promotes the first. */
 const trainTwo = async (): Promise<void> => {
   const lake = await creditLake(desk.db, { from: '2024-12-01', to: '2025-12-31' });
   const deps = { ...lake, pool: desk.db, clock: () => new Date(), jobs: desk.parts.jobs };
@@ -22,7 +22,7 @@ const trainTwo = async (): Promise<void> => {
   await lake.close();
 };
 
-/** A decision of the model that a company wants a person to look at. */
+/** Makes a credit decision and requests a human review of it. */
 const askForReview = async (): Promise<void> => {
   const token = await desk.token('CRD01', 'models:decide');
   const body = {

@@ -13,19 +13,19 @@ import { openChromium } from '../../../test/services/chromium.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../../test/services/desk.ts';
 
-/** The one server and the one browser of all tests of the portal, and the page of the test that runs. */
+/** The server shared by all portal tests, and the current test's page. */
 export let desk: Desk;
 export let page: Page;
-/** The page that tests go on with, as people do: loading the portal takes more than most of them do. */
+/** The page reused across tests, because loading the portal takes longer than most tests do. */
 let usual: Page | undefined;
 
 let table: OrdersStandIn;
 let browser: Browser;
 let cookies: Map<string, Awaited<ReturnType<BrowserContext['cookies']>>>;
-/** What pages complained of: scripts that failed, and what the policy forbade. */
+/** Script errors and Content Security Policy violations reported by the pages. */
 let complaints: string[];
 
-/** Unless the last build is younger than all that it is made of: `npm install` ends with one. */
+/** Builds the portal, unless the last build (such as that of `npm install`) is newer than all its sources. */
 const buildPortal = async (): Promise<void> => {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   const changedAt = async (path: string): Promise<number> => (await stat(join(root, path))).mtimeMs;
@@ -44,7 +44,7 @@ export const openFixture = async (): Promise<void> => {
       AWS_ENDPOINT_URL_DYNAMODB: table.url,
       PORTAL_SCOPE: `${parseConfig({}).PORTAL_SCOPE} mandates:read mandates:write mandates:approve`,
       WEBHOOK_ALLOW_PRIVATE: 'true',
-      // What has stopped on its way stands until a person sends it again.
+      // Disable automatic redrives, so that dead jobs stay until a user resends them.
       ALERT_ACTIONS: 'off',
       ALERT_RULES: fileURLToPath(new URL('../../../monitoring/rules.yml', import.meta.url)),
     },
@@ -68,15 +68,15 @@ const newPage = async (): Promise<Page> => {
   const context = await browser.newContext({
     locale: 'pt-BR',
     viewport: { width: wide, height: 800 },
-    // Half-way between two colours a button has too little contrast: pages are looked at when they rest.
+    // Disable transitions: a button has too little contrast halfway between two colours.
     reducedMotion: 'reduce',
   });
-  // Far more than any step needs, for machines that are busy.
+  // A generous timeout, for busy machines.
   context.setDefaultTimeout(60_000);
   const made = await context.newPage();
   made.on('pageerror', (error) => complaints.push(error.message));
   made.on('console', (message) => {
-    // An answer that is no success is told there by the browser itself, and by the page where it matters.
+    // Ignore the browser's own log of failed requests. The page shows the errors that matter.
     const isOwn = message.type() === 'error' && !/^Failed to load resource/.test(message.text());
     if (isOwn || /Content.Security.Policy|Trusted/i.test(message.text())) complaints.push(message.text());
   });
@@ -89,7 +89,7 @@ export const openPage = async (): Promise<void> => {
   page = usual;
 };
 
-/** For a test that sets the clock. */
+/** Opens a separate page, for tests that fake the clock. */
 export const openPageApart = async (): Promise<void> => {
   page = await newPage();
 };
@@ -108,19 +108,19 @@ export const closePage = async ({ task }: TestContext): Promise<void> => {
 
 const atPage = () => page.getByRole('navigation', { name: 'Principal' }).waitFor();
 
-/** Opens a page of the portal as someone whom neither the portal nor the issuer knows. */
+/** Opens a path with no session at the portal or the identity provider. */
 export const visitAsStranger = async (path: string): Promise<void> => {
   await page.context().clearCookies();
   await page.goto(`${desk.url}${path}`);
 };
 
-/** A person at the issuer, which leads back to the portal. */
+/** Picks a user on the identity provider's sign-in page and waits for the portal. */
 export const enterAs = async (name: string): Promise<void> => {
   await page.getByRole('button', { name }).click();
   await atPage();
 };
 
-/** A person who has signed in, at a page of the portal. */
+/** Opens a portal page as the named user, signing in if necessary. */
 export const as = async (name: string, path = '/'): Promise<void> => {
   if (await button(name).isVisible()) return comeBack(path);
   const known = cookies.get(name);
@@ -130,20 +130,22 @@ export const as = async (name: string, path = '/'): Promise<void> => {
     await page.goto(`${desk.url}/portal${path}`);
     return atPage();
   }
-  // Where the button of the portal leads: to load the portal for it would take longer than all else here.
+  // Go straight to the sign-in button's URL, because loading the portal first would be the slowest step.
   await visitAsStranger(`/session/start?${new URLSearchParams({ returnTo: `/portal${path}` })}`);
   await enterAs(name);
   cookies.set(name, await page.context().cookies());
 };
 
-/** The browser says that nobody sees the page, or that somebody does. */
+/** Simulates the tab becoming visible or hidden. */
 const show = (isShown: boolean): Promise<void> =>
   page.evaluate((hidden) => {
     Object.defineProperty(window.document, 'hidden', { value: hidden, configurable: true });
     window.document.dispatchEvent(new Event('visibilitychange'));
   }, !isShown);
 
-/** To a tab that was left open, with nothing on it of what it was left with: what it shows is asked for anew. */
+/**
+ * Reuses the open tab: clears its page state and drafts, makes it refetch its data, and navigates to `path`.
+ */
 const comeBack = async (path: string): Promise<void> => {
   await show(false);
   await go('/nada');
@@ -153,7 +155,7 @@ const comeBack = async (path: string): Promise<void> => {
   await go(path);
 };
 
-/** To another page without loading the portal anew, as a link in it would. */
+/** Navigates within the portal without reloading it, as a link would. */
 export const go = async (path: string): Promise<void> => {
   await page.evaluate((to) => {
     window.history.pushState(null, '', `/portal${to}`);
@@ -164,7 +166,7 @@ export const go = async (path: string): Promise<void> => {
 export const heading = (name: string) => page.getByRole('heading', { level: 1, name });
 export const button = (name: string) => page.getByRole('button', { name, exact: true });
 export const link = (name: string | RegExp) => page.getByRole('link', { name });
-/** The answer, by its headline. */
+/** Locates the verdict by its headline. */
 export const verdict = (title: string | RegExp) =>
   page.getByRole('region', { name: 'Resultado' }).getByRole('heading', { name: title });
 
@@ -173,7 +175,10 @@ const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.
 type Look = { readonly width: number; readonly colorScheme: 'light' | 'dark' };
 const wide = 1_280;
 const narrow = 360;
-/** The first is what nobody looks at who changes a page. */
+/**
+ * The width and colour scheme combinations to check. The first is the one that developers are least likely to
+ * look at.
+ */
 const looks: readonly Look[] = [
   { width: narrow, colorScheme: 'dark' },
   { width: wide, colorScheme: 'light' },
@@ -182,18 +187,18 @@ const looks: readonly Look[] = [
 ];
 let turn = 0;
 
-/** By how much the page is wider than its window. */
+/** Returns how many pixels the page overflows its window horizontally. */
 const overhang = (): Promise<number> =>
   page.evaluate(async () => {
     const { documentElement } = window.document;
     const excess = () => documentElement.scrollWidth - documentElement.clientWidth;
-    // What a page changes by itself for another width is there two frames later, on a busy machine some more.
+    // The page adapts to a new width after two frames, or more on a busy machine.
     for (let frames = 0; frames < 2 || (frames < 60 && excess() > 0); frames++)
       await new Promise(window.requestAnimationFrame);
     return excess();
   });
 
-/** By how much the page is wider than a phone. */
+/** Returns how many pixels the page overflows a phone's width. */
 export const overhangOnPhone = async (): Promise<number> => {
   await page.setViewportSize({ width: narrow, height: 800 });
   const found = await overhang();
@@ -201,7 +206,7 @@ export const overhangOnPhone = async (): Promise<number> => {
   return found;
 };
 
-/** What axe finds wrong by WCAG 2.2 AA; nor may the page be wider than its window. */
+/** Returns the WCAG 2.2 AA violations that axe finds, plus any horizontal overflow. */
 const wrong = async ({ width, colorScheme }: Look): Promise<string[]> => {
   await page.setViewportSize({ width, height: 800 });
   await page.emulateMedia({ colorScheme });
@@ -222,8 +227,8 @@ const wrong = async ({ width, colorScheme }: Look): Promise<string[]> => {
 };
 
 /**
- * What is wrong with the page for people who don't see well: in a narrow window in the dark, and the next time in a wide one
- * in the light. The long suite looks at everything in all four ways.
+ * Returns the page's accessibility violations. Calls alternate between a narrow dark window and a wide light
+ * one; the `crash` suite checks all four combinations.
  */
 export const inaccessible = async (): Promise<string[]> => {
   turn = 1 - turn;

@@ -7,10 +7,10 @@ import { eventually, orderOf } from '../../../test/services/desk.ts';
 import { pdfText, readReport } from '../../../test/services/report-files.ts';
 import { as, desk, heading, page } from './fixture.ts';
 
-/** Already the next year in UTC: a format with another zone would show another day. */
+/** Still 2025 in São Paulo but 2026 in UTC, so a format in the wrong time zone would show a different day. */
 const created = '2026-01-01T02:30:00.000Z';
 
-/** What people read, without white space, in which formats may differ. */
+/** The expected display texts, without whitespace, which differs between formats. */
 const told = {
   day: '31/12/2025',
   time: '23:30',
@@ -38,7 +38,7 @@ export const formatTests = (): void => {
     const { orderKey, decidedAt } = await desk.decide(
       orderOf('joint', { contractId, amountCents: 123_456_789 }),
     );
-    // Messages wait for older transactions, also of other databases of the server.
+    // A message appears only after older transactions end, even those in other databases on the server.
     const sent = await eventually('the message of the order', async () => {
       const { body } = await desk.call<{ messages: { orderKey: string; decidedAt: string }[] }>(
         'GET',

@@ -17,10 +17,10 @@ import {
 
 type Figures = Record<'total' | 'previous', { quorumShare: number | null }>;
 
-/** Orders of the month before, all with quorum, and fewer of them in this one. */
+/** Creates orders so that the quorum share is 100% in the previous period and lower in the current one. */
 const quorumFalls = async (): Promise<void> => {
   const before = await Promise.all([1, 2].map(() => desk.decide(orderOf('joint'))));
-  // The lake follows an order whose participants change.
+  // Change the participant count too, because that triggers the order's export to the lake.
   await desk.db.query(
     `UPDATE envelopes SET data_criacao = data_criacao - interval '40 days', numero_participantes = numero_participantes + 1
      WHERE envelope_id = ANY ($1)`,
@@ -46,7 +46,7 @@ export const journeyTests = (): void => {
     expect(await inaccessible()).toEqual([]);
     await link(/^Ver (a ordem|as \d+ ordens)$/).click();
     await button('Retirar filtro: Todos com ressalva').waitFor();
-    // Worth coming back to.
+    // Save the filter as a view and reopen it.
     await button('Salvar como visão').click();
     await link('Todas').click();
     await link(/^Todos com ressalva, desde/).click();
@@ -75,8 +75,8 @@ export const outageTests = (): void => {
       const { partners } = (await desk.call<Operations>('GET', '/v1/operations', { as: duty })).body;
       return partners.find(({ partner }) => partner === 'powers')?.state === 'away' ? true : undefined;
     });
-    // No clock has a part in it up to here: breakers open by failures, and tell it at once. What is left is the page's
-    // own clock, which stands while the machine is busy with other things.
+    // Nothing so far depends on time: circuit breakers open on failures and report it at once. The remaining
+    // delay is measured on the page's fake clock, so machine load does not affect it.
     const pageTime = () => page.evaluate(() => Date.now());
     const since = await pageTime();
     const answered = page.waitForResponse('**/v1/operations');

@@ -3,11 +3,14 @@ import { expect, it } from 'vitest';
 import { eventually, isWaiting, orderOf } from '../../../test/services/desk.ts';
 import { as, button, desk, heading, inaccessible, link, page, verdict, visitAsStranger } from './fixture.ts';
 
-/** Goes on with Tab until the focus is there, or in it; what can't be reached so, or keeps the focus, fails. */
+/**
+ * Presses Tab until the target has or contains the focus. Throws if it is unreachable or the focus is
+ * trapped.
+ */
 const tabTo = async (target: Locator, key: 'Tab' | 'Shift+Tab' = 'Tab'): Promise<void> => {
   await target.waitFor();
-  // Found once: to look for it by its role at each step takes far longer than the step. A list that changes meanwhile may
-  // put another element in its place.
+  // Resolve the element once, because a lookup by role is much slower than a key press. Resolve it again if a
+  // list update replaces it.
   let found = await target.elementHandle();
   for (let steps = 0; steps < 100; steps++) {
     if (await found?.evaluate((element) => element.contains(document.activeElement))) return;
@@ -27,7 +30,7 @@ const write = async (label: string, text: string): Promise<void> => {
   await page.keyboard.type(text);
 };
 
-/** Tab leads to one of a group's choices, arrows to the others. */
+/** Selects a radio button by keyboard: Tab reaches the group, and the arrow keys move within it. */
 const choose = async (name: string | RegExp): Promise<void> => {
   const choice = page.getByRole('radio', { name });
   await tabTo(page.getByRole('radiogroup').filter({ has: choice }));
@@ -40,7 +43,7 @@ const choose = async (name: string | RegExp): Promise<void> => {
 const focused = (): Promise<string> =>
   page.evaluate(() => `${document.activeElement?.tagName} ${document.activeElement?.textContent}`);
 
-/** To a page of the menu, which is before all that a page has. */
+/** Opens a menu item by keyboard. It uses Shift+Tab, because the menu precedes the page content. */
 const open = async (name: string): Promise<void> => {
   await tabTo(page.getByRole('navigation', { name: 'Principal' }).getByRole('link', { name }), 'Shift+Tab');
   await page.keyboard.press('Enter');
@@ -77,7 +80,7 @@ export const orderByKeyboardTests = (): void => {
     const ask = async (): Promise<void> => {
       await press(button('Mais ações'));
       await page.getByRole('menuitem', { name: 'Cancelar ordem' }).waitFor();
-      // A menu that has just opened may not listen yet.
+      // A menu that has just opened may not handle keys yet.
       const next = async (): Promise<string> => {
         await page.keyboard.press('ArrowDown');
         return focused();

@@ -34,7 +34,7 @@ export const newOrderTests = (): void => {
     await verdict(who).waitFor();
     await page.getByText('Ana, Bruno e Carla recebem o pedido de assinatura.').waitFor();
     const before = await orders();
-    // With Ctrl Enter goes the opinion that one writes, and not the order behind it.
+    // Ctrl+Enter submits the feedback dialog, not the order form behind it.
     await button('Ana Moreira').click();
     await page.getByRole('menuitem', { name: 'Dizer o que achou desta página' }).click();
     await page.getByLabel('O que mudaria').fill('Nada');
@@ -53,7 +53,7 @@ export const newOrderTests = (): void => {
     expect(shown).toMatch(/R\$\s125\.000,00/);
     expect(await inaccessible()).toEqual([]);
 
-    // Whoever fills in the same again is told, and may create it all the same.
+    // Entering the same order again shows a duplicate warning.
     await go('/ordens/nova');
     await fillOrder('12.abc.345/01de-35');
     await page.getByText('Já existe uma ordem igual').waitFor();
@@ -71,7 +71,7 @@ export const newOrderTests = (): void => {
     await button('Criar ordem Ctrl ↵').click();
     await page.getByText('Basta resolver um destes impedimentos').waitFor();
     expect(await inaccessible()).toEqual([]);
-    // Another order like this one: all of it is filled in but the contract.
+    // Copy the order: everything except the contract is prefilled.
     await link('refaça a ordem com os mesmos dados').click();
     await verdict('Hoje ninguém pode assinar por esta empresa').waitFor();
     expect(await page.getByLabel('Valor').inputValue()).toBe('125.000,00');
@@ -79,7 +79,8 @@ export const newOrderTests = (): void => {
 
   it('shows who could sign by a clause, and sends it where the area does not consult powers', async () => {
     await as('Ana Moreira', '/ordens/nova');
-    // A channel that asks for no access to the company's account: the people are nobody's operators.
+    // Use a platform that does not require account access, because these people are not operators of any
+    // account.
     await fillOrder('12ABC34501DE35', { power: 'sign_receipt_term', platform: 'Portal de Assinaturas' });
     await button('Criar ordem Ctrl ↵').click();
     await page.getByText('Escolha a cláusula e preencha o que ela pede.').first().waitFor();

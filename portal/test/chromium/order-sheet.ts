@@ -5,7 +5,7 @@ import { as, button, desk, inaccessible, link, page } from './fixture.ts';
 
 const orders = async (): Promise<number> => (await desk.db.query('SELECT 1 FROM envelopes')).rowCount ?? 0;
 
-/** As a spreadsheet puts it on the clipboard. */
+/** Pastes tab-separated text into the first cell, as if copied from a spreadsheet. */
 const paste = (text: string): Promise<void> =>
   page.getByLabel('CNPJ da linha 1').evaluate((cell, copied) => {
     const clipboardData = new DataTransfer();

@@ -7,7 +7,7 @@ import { expectedCombinations, randomOrder } from '../../../test/services/presen
 import { notified } from '../../../test/services/signing.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
-/** The combinations that the page's tables show, and everybody who has a signer's tick. */
+/** Returns the signer combinations shown on the page, and the people marked as signers. */
 const shownSigners = () =>
   page.evaluate(() => {
     const nameIn = (row: Element): string =>
@@ -121,7 +121,7 @@ export const orderTests = (): void => {
     await page.keyboard.press('Space');
     await verdict(/Ana Beatriz Moraes assina/).waitFor();
     expect(await inaccessible()).toEqual([]);
-    // The focus is left where one goes on.
+    // Closing the preview returns the focus to the row.
     await button('Fechar').press('Enter');
     expect(await page.evaluate(() => document.activeElement?.hasAttribute('data-row'))).toBe(true);
     await page.keyboard.press('Space');

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { as, go, inaccessible, page } from './fixture.ts';
 
-/** Every page that no other test looks at, each with a text that is there once it has loaded. */
+/** The pages that no other test checks, each with a text that appears once it has loaded. */
 const pages: readonly (readonly [path: string, text: string])[] = [
   ['/relatorios', 'De um cliente'],
   ['/consorcios', 'A base do consórcio não responde'],

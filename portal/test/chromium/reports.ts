@@ -44,7 +44,7 @@ export const reportTests = (): void => {
     await page.getByText('Você não tem permissão para isto').waitFor();
     await page.getByLabel('CNPJ ou CPF').fill('12.ABC.345/01DE-35');
     await button('Pedir relatório').click();
-    // Orders of today are in it: as many as the tests before have made.
+    // The report includes today's orders, whose number depends on the earlier tests.
     await page.getByText(/^Pronto, [1-9]\d* linhas?/).waitFor();
   });
 

@@ -16,7 +16,7 @@ export const reviewTests = (): void => {
     await page.getByText('Corrija 2 pontos').waitFor();
     expect(await inaccessible()).toEqual([]);
     await page.getByLabel('Justificativa').fill('A ata do conselho autoriza esta operação.');
-    // What was typed outlives a look elsewhere.
+    // The draft survives navigating to another page.
     await go(`/ordens/${waiting.orderKey}`);
     await link('Revisar').click();
     expect(await page.getByLabel('Justificativa').inputValue()).toBe(

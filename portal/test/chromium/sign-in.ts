@@ -14,7 +14,7 @@ export const signInTests = (): void => {
       JSON.stringify([{ ...sessionStorage }, { ...localStorage }, document.cookie]),
     );
     expect(kept).not.toMatch(/eyJ/);
-    // Loaded anew: the issuer knows the person, and asks nothing.
+    // A reload keeps the user signed in.
     await page.reload();
     await heading('Ordens').waitFor();
     expect(page.url()).toBe(`${desk.url}/portal/ordens?visao=sem-quorum`);

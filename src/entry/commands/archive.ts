@@ -1,6 +1,6 @@
 import { registerWith } from '../../archive/cli.ts';
 
-/** `lastro archive`, told which reports were issued. The code of reports is loaded only when it is asked. */
+/** Registers `lastro archive` with a lookup of issued reports. The reports module is loaded on first use. */
 export const register = registerWith({
   issuedReports: async (db, orders) =>
     (await import('../../reports/reports.ts')).reportsThatMayContain(db, orders),

@@ -1,7 +1,7 @@
 import { Argument, type Command } from 'commander';
 import { type CliContext, type RegisterCommands, write } from '../../platform/cli/context.ts';
 
-/** What may follow a command line such as `lastro pipeline run`. */
+/** The subcommands and flags that may follow a command such as `lastro pipeline run`. */
 type Completions = { path: string; subcommands: string[]; flags: string[] };
 
 const completionsOf = (path: string, commands: readonly Command[], flags: string[]): Completions[] => [

@@ -6,7 +6,7 @@ const list: [string, Setting][] = Object.entries(settings);
 
 const cell = (text: string): string => text.replaceAll('|', '\\|');
 
-/** What a setting accepts, in words, from its schema. */
+/** Describes the values that a setting's schema accepts. */
 export const acceptedValues = (schema: z.ZodType): string => {
   const describe = (io: 'input' | 'output') => z.toJSONSchema(schema, { io, unrepresentable: 'any' });
   const { type, minimum, maximum } = describe('output');
@@ -71,8 +71,8 @@ export type EffectiveSetting = {
 };
 
 /**
- * What is in effect, for people to see: a secret's value is never part of it.
- * `config` is the parsed environment, `env` the raw one (it tells where a value came from).
+ * Lists the effective settings for display, with secrets hidden. `config` is the parsed environment; `env` is
+ * the raw one, which shows whether a value is a default.
  */
 export const effectiveSettings = (
   config: Readonly<Record<string, unknown>>,

@@ -6,8 +6,8 @@ import { mayCreateDatabase, requireBackupStore } from '../installation/existing.
 const port = (env: NodeJS.ProcessEnv): string => env['LASTRO_SANDBOX_PORT'] || '8081';
 
 /**
- * The environment, with the sandbox in place of public APIs whose addresses are not set: what is made up and what is
- * real must never meet in one lake because a variable was forgotten. Where no sandbox runs, nothing answers.
+ * Returns the environment with every unset public API URL pointing at the sandbox, so that a forgotten
+ * variable cannot mix real and simulated data in one lake. If no sandbox is running, those requests fail.
  */
 const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   const apis = { BCB_SGS_URL: 'sgs', BCB_PTAX_URL: 'ptax', IBGE_URL: 'ibge', BRASILAPI_URL: 'brasilapi' };
@@ -19,15 +19,18 @@ const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
 };
 
 export type OpenCliContext = CliContext & {
-  /** Names the command that is about to run, such as `mandates apply`. @throws ExpectedError if it has nothing to read */
+  /**
+   * Records the command that is about to run, such as `mandates apply`.
+   * @throws ExpectedError if the command needs a backup store and there is none
+   */
   readonly begin: (command: string) => void;
-  /** Ends what the command opened. */
+  /** Removes the signal handlers and closes the database, if the command opened it. */
   readonly close: () => Promise<void>;
   /** The pool, if the command has opened the database. */
   readonly openedPool: () => Promise<Pool | undefined>;
 };
 
-/** The context of a command line in this process. */
+/** Creates the CLI context for this process. */
 export const openCliContext = (proc: NodeJS.Process): OpenCliContext => {
   const abort = new AbortController();
   let abortedAt = 0;
@@ -37,14 +40,14 @@ export const openCliContext = (proc: NodeJS.Process): OpenCliContext => {
       abort.abort();
       return;
     }
-    // npm hands on the Ctrl-C that the terminal has sent to this process already: one wish, two signals.
+    // npm forwards the Ctrl-C that the terminal has already sent, so one key press arrives as two signals.
     if (Date.now() - abortedAt < 1_000) return;
     proc.stderr.write('lastro: forced exit; unfinished work resumes at the next start\n');
     proc.exit(130);
   };
   proc.on('SIGINT', stop);
   proc.on('SIGTERM', stop);
-  // A reader that goes away (`| head`) ends the command quietly instead of with a stack trace.
+  // If the reader closes the pipe (`| head`), exit quietly instead of with a stack trace.
   proc.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') proc.exit(0);
     proc.stderr.write(`lastro: cannot write to standard output: ${error.message}\n`);

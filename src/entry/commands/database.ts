@@ -14,7 +14,7 @@ import { openCommandPostgres } from './postgres.ts';
 
 type Options = { reason: string; acceptLoss?: boolean; json?: boolean };
 
-/** `lastro database` */
+/** Registers `lastro database`, which reconciles a restored database or replaces a lost one. */
 export const register: RegisterCommands = (program, context) => {
   const database = program
     .command('database')

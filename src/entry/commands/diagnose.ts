@@ -27,7 +27,7 @@ import { checkSchemaVersion } from '../schema-check.ts';
 
 const run = promisify(execFile);
 
-/** The order in which people read them. */
+/** The groups of checks, in display order. */
 export const groups = ['installed', 'data', 'reachable'] as const;
 type Group = (typeof groups)[number];
 
@@ -36,18 +36,19 @@ export type Diagnosis = Finding & { group: Group; name: string };
 const patience = 3_000;
 const megabyte = 1024 * 1024;
 
-/** A refused connection to several addresses has a code and no message. */
+/** Returns an error's message, or else its code: a connection refused at several addresses has no message. */
 const reasonOf = (error: unknown): string => messageOf(error) || codeOf(error);
 
 /**
- * Looks at what lastro needs, and changes nothing but a probe object in the object store.
- * Every check runs; one that throws is a `fail` with the error's words.
+ * Checks everything that Lastro depends on. The only write is a probe object in the object store. A check
+ * that throws is reported as `fail` with the error's message, and the others still run.
  */
 export const diagnose = async (config: Config): Promise<Diagnosis[]> => {
   const checks = checksFor(config);
   const schema = checkSchemaVersion(config);
   checks.data.schema = () => schema;
-  // It may start and stop the embedded server, which other checks must not find half stopped.
+  // Finish the schema check first: it may start and stop the embedded server, which would disturb the other
+  // checks.
   if (config.DATABASE_URL === undefined) await schema.catch(() => {});
   const runCheck = async (
     group: Group,
@@ -65,7 +66,7 @@ export const diagnose = async (config: Config): Promise<Diagnosis[]> => {
       Object.entries(checks[group]).map(([name, check]) => runCheck(group, name, check)),
     ),
   );
-  // Last, because it starts a stopped embedded database for a moment.
+  // Run the recovery check last, because it briefly starts a stopped embedded database.
   return [...found, await runCheck('data', 'recovery', () => checkRecovery(config))];
 };
 
@@ -112,7 +113,7 @@ const checkBinaries = async (config: Config): Promise<Finding> => {
   return ok(`${stdout.trim()}${root}`);
 };
 
-/** Programs that only development needs. */
+/** Checks a program that only development needs. Its absence is not a failure. */
 const checkOptional = async (program: string, args: string[], use: string): Promise<Finding> => {
   const answer = await run(program, args, { timeout: 10_000 }).catch(() => undefined);
   if (!answer) return ok(`not installed; only needed for ${use}`);
@@ -135,7 +136,10 @@ const checkHome = async (home: string): Promise<Finding> => {
   }
 };
 
-/** The nearest folder above that exists tells the disk of one that is yet to be made. */
+/**
+ * Returns the free space on a folder's disk. If the folder does not exist yet, uses its nearest existing
+ * parent.
+ */
 const freeBytes = async (folder: string): Promise<number> => {
   try {
     const { bavail, bsize } = await statfs(folder);
@@ -147,7 +151,7 @@ const freeBytes = async (folder: string): Promise<number> => {
   }
 };
 
-/** What is free of a disk: below 200 MB PostgreSQL may stop at its next write-ahead segments. */
+/** Rates the free disk space. Below 200 MB, PostgreSQL may stop when it needs new WAL segments. */
 export const diskFinding = (bytes: number): Finding => {
   const found = `${Math.round(bytes / megabyte)} MB free`;
   if (bytes < 200 * megabyte)
@@ -186,7 +190,7 @@ const checkDatabase = async (config: Config): Promise<Finding> => {
 };
 
 const checkObjectStore = async (config: Config): Promise<Finding> => {
-  // Looking must not make the home's folder: its absence tells a first start.
+  // Do not create the home folder here, because its absence marks a first start.
   if (!config.OBJECT_STORE && !existsSync(config.LASTRO_HOME))
     return ok(`${join(config.LASTRO_HOME, 'store')} (created at the first start)`);
   const { store, close } = await openConfiguredStore(config);
@@ -222,7 +226,7 @@ const checkSandbox = async (url: string): Promise<Finding> => {
   return warn(`${url} (sandbox) is unreachable`, 'Start it with `lastro up`, or configure the real systems.');
 };
 
-/** The issuer, the partners and every other outbound connection. */
+/** Returns the checks of the issuer, the partners and every other outbound connection. */
 const externalChecks = (config: Config, sandbox: () => Promise<string>): Checks => {
   try {
     const connections = connectionChecks(config);

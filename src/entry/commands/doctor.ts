@@ -1,7 +1,7 @@
 import { type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
 import { type Diagnosis, diagnose, groups } from './diagnose.ts';
 
-/** The findings as lines for a terminal, grouped, with what to do under each that is not ok. */
+/** Formats the findings for a terminal, by group, with advice under each warning and failure. */
 const report = (diagnoses: Diagnosis[]): string =>
   groups
     .map((group) => {

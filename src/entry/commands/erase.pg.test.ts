@@ -28,7 +28,7 @@ const erase = async (...args: string[]): Promise<Answer> => {
   return JSON.parse((await runCommand(register, line, { pool: desk.db, env })).stdout) as Answer;
 };
 
-/** Tables that name the person anywhere. */
+/** Returns the tables that contain the person's CPF in any column. */
 const namedIn = async (): Promise<string[]> => {
   const tables = ['envelopes', 'partes', 'participantes', 'evidencias', 'mensagens', 'chaves_idempotencia'];
   const found = await Promise.all(

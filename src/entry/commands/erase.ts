@@ -64,7 +64,8 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
     const { store } = lake;
     const journal = openJournal(config, db, store);
     await requireCurrentDatabase(journal);
-    // The archive first: it is refused as a whole, or finished by repeating the call.
+    // Erase from the archive first. That step is either refused entirely or can be completed by running the
+    // command again.
     const archive = await eraseArchived(
       context,
       { client, mention: [cpf], reference, dryRun },
@@ -74,7 +75,7 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
     const [by, heldAreas, person] = [localUser(), await areasOnLegalHold(db), await identify(db, cpf)];
     const request = { cpf, reference, by, at, dryRun, heldAreas, reports: archive?.reports ?? [] };
     const { desk, ...others } = await erasePerson(journal, request);
-    // After the journal has the erasure, so that no restore undoes a part of it.
+    // Erase from the lake only after the erasure is journaled, so that a restore cannot partly undo it.
     const inLake = await withLakeDeps({ config, pool: db, lake }, (deps) => eraseFromLake(deps, request));
     if (!dryRun) {
       for (const { table: resource, rows, files } of inLake.erased)

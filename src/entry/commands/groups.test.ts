@@ -6,7 +6,7 @@ import { commandGroups } from './groups.ts';
 const loadAll = async (): Promise<Command> => {
   const program = new Command('lastro');
   const context = openCliContext(process);
-  // The command line loads one group, and a module may register several commands.
+  // Load each group separately, as the CLI does, because one module may register several commands.
   for (const [name, { load }] of Object.entries(commandGroups)) {
     const group = new Command('lastro');
     (await load()).register(group, context);
@@ -17,7 +17,7 @@ const loadAll = async (): Promise<Command> => {
   return program;
 };
 
-/** What `--help` prints, with the words added around it. */
+/** Returns a command's `--help` output, including any added help text. */
 const helpOf = (command: Command): string => {
   let text = '';
   command.configureOutput({ writeOut: (part) => (text += part) }).outputHelp();

@@ -152,7 +152,10 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
   },
 };
 
-/** A group is loaded only when it is called, so that `quorum decide` does not pay for the database driver. */
+/**
+ * The top-level commands by name. Each is loaded on demand, so that `quorum decide` does not load the
+ * database driver.
+ */
 export const commandGroups: Record<string, CommandGroup> = Object.assign(
   {},
   ...Object.values(commandSections),

@@ -16,7 +16,7 @@ import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { maskText } from '../../shared/mask.ts';
 import { allQueues } from '../queues.ts';
 
-/** Opens the job system for a command, and closes it behind the work. */
+/** Opens the job queue, runs `work`, and closes the queue. */
 export const withJobs = <T>(context: CliContext, work: (jobs: Jobs) => Promise<T>): Promise<T> =>
   withOpened(openCommandJobs(context, allQueues), work);
 

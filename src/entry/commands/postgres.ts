@@ -24,17 +24,18 @@ import { databaseName, noInstallation } from '../installation/existing.ts';
 export type CommandPostgres = {
   readonly pool: Pool;
   readonly url: string;
-  /** true where the embedded server ran already. */
+  /** True unless this process started the server. */
   readonly reused: boolean;
-  /** Ends the pool, and stops the embedded server where no other lastro process uses it. */
+  /** Ends the pool, and stops the embedded server if no other Lastro process uses it. */
   readonly close: () => Promise<void>;
 };
 
 /**
- * The database of this process: `DATABASE_URL`, or the embedded PostgreSQL of LASTRO_HOME, which is started when no other
- * process did. `prepare` has it first; by default it is brought to this version, or checked (`MIGRATE_AT_START`).
- * @throws ExpectedError if it cannot be reached or started, is of another version, is lost (unless `mayBeEmpty`), or
- * has not been created (if `mustExist`)
+ * Opens the database: `DATABASE_URL`, or else the embedded PostgreSQL in LASTRO_HOME, which is started if
+ * necessary. Then runs `prepare` or, by default, upgrades or checks the schema according to
+ * `MIGRATE_AT_START`.
+ * @throws ExpectedError if the database cannot be reached or started, has another version, is lost (unless
+ * `mayBeEmpty`), or has not been created (if `mustExist`)
  */
 export const openCommandPostgres = async (
   config: Config,
@@ -52,7 +53,8 @@ export const openCommandPostgres = async (
     ? { url: config.DATABASE_URL, reused: true, stop: async () => {} }
     : await startEmbeddedPostgres({ home: config.LASTRO_HOME, log: notice });
   const pool = openPool({ url: server.url, max: connectionBudget(config).main });
-  // Before the first commit: it may be this process that has to go on without the copy of the log.
+  // Start before the first commit: this process may be the one that has to release commits if the WAL copy is
+  // unavailable.
   const supervisor = superviseWal({
     url: server.url,
     notice,
@@ -87,10 +89,13 @@ export const openCommandPostgres = async (
   return { pool, url: server.url, reused: server.reused, close };
 };
 
-/** @throws ExpectedError for a database that lacks something this version needs */
+/**
+ * Checks that the schema is up to date.
+ * @throws ExpectedError if migrations or the job queue's tables are missing
+ */
 const checkSchema = async (pool: Pool): Promise<void> => {
   const missing = await pendingMigrations(pool);
-  // Not loaded by every command: the job system's library is large.
+  // Imported lazily, because the job queue library is large.
   const { hasJobTables } = await import('../../platform/jobs/open-jobs.ts');
   if (!(await hasJobTables(pool))) missing.push('the job queue tables');
   if (missing.length > 0)
@@ -101,10 +106,13 @@ const checkSchema = async (pool: Pool): Promise<void> => {
     );
 };
 
-/** Says which database can't be used and why, for what is no fault of the program. */
+/**
+ * Converts a connection or certificate error to an ExpectedError that names the database. Returns other
+ * errors unchanged.
+ */
 const unreachable = (error: unknown, databaseUrl: string): unknown => {
   const code = codeOf(error);
-  // OpenSSL's names for a certificate that no known authority has signed.
+  // OpenSSL's error codes for a certificate that no trusted CA has signed.
   const untrusted = /^(SELF_SIGNED_CERT|DEPTH_ZERO|UNABLE_TO_)/.test(code);
   if (!isDatabaseUnavailable(error) && !untrusted) return error;
   // A refused connection to several addresses is an AggregateError without a message.

@@ -19,7 +19,10 @@ const states: readonly RunState[] = ['running', 'done', 'failed', 'cancelled', '
 
 type ListOptions = { kind?: string; subject?: string; state?: RunState; limit: number; json?: boolean };
 
-/** `lastro runs`: long work of every kind. Queues and dead letters are `lastro jobs`. */
+/**
+ * Registers `lastro runs`, which manages long-running work of every kind. For queues and dead letters, see
+ * `lastro jobs`.
+ */
 export const register: RegisterCommands = (program, context) => {
   const runs = program
     .command('runs')
@@ -99,7 +102,7 @@ const timeText = (seconds: number): string => {
 
 const duration = (run: Run): string => timeText(secondsOf(run));
 
-/** How far a run is; while it works also how long the rest takes at the same pace. */
+/** Formats a run's progress and, while it is running, the estimated time left. */
 const progressText = ({ done, total, unit }: Progress, run: Run): string => {
   if (total === undefined) return `${done} ${unit}`;
   const rest = run.state === 'running' && done > 0 ? (secondsOf(run) / done) * (total - done) : 0;

@@ -3,9 +3,9 @@ import type { RegisterCommands } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 
 /**
- * Loads a command group that the sandbox brings. By address, not by import: nothing in src/ knows the sandbox,
- * and an installation may leave it out.
- * @throws ExpectedError where it is left out.
+ * Loads a command group from the sandbox. It is imported dynamically by URL, because src/ must not depend on
+ * the sandbox and an installation may omit it.
+ * @throws ExpectedError if the installation has no sandbox
  */
 export const loadSandboxCommands = async (address: URL): Promise<{ register: RegisterCommands }> => {
   await access(address).catch(() => {

@@ -41,7 +41,7 @@ it('the desk works with a role that may not change tables, once another has upgr
       parseConfig({ DATABASE_URL: url.href, MIGRATE_AT_START: 'false' }),
       new PassThrough(),
     );
-  // Databases of tests have the tables of the job system from the beginning.
+  // Test databases come with the job queue's tables, so drop them.
   await database.pool.query('DROP SCHEMA pgboss CASCADE');
   await database.pool.query(`GRANT SELECT ON lastro_migrations TO "${role}"`);
   await expect(start()).rejects.toThrow('is missing the job queue tables, and MIGRATE_AT_START is off');
@@ -55,7 +55,7 @@ it('the desk works with a role that may not change tables, once another has upgr
   const desk = await openDesk({ database: { pool, url: url.href, drop: () => pool.end() } });
   opened.defer(desk.close);
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
-  // The database fails over to another server: this role must be able to go on there.
+  // Simulate a failover to another server: the restricted role must be able to start a new epoch.
   await pool.query(`UPDATE epocas SET servidor = 'another/1'`);
   expect(await ensureEpoch(pool, { by: 'plantão', reason: 'failover' })).toBe(2);
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });

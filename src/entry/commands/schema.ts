@@ -14,7 +14,7 @@ import { openCommandPostgres } from './postgres.ts';
 
 type UpgradeOptions = { grantTo?: string; copy: boolean; json?: boolean };
 
-/** `lastro schema`: can run as a separate deployment step, with a separate role. */
+/** Registers `lastro schema`, which can run as a separate deployment step with its own database role. */
 export const register: RegisterCommands = (program, context) => {
   const schema = program
     .command('schema')
@@ -64,7 +64,7 @@ const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOpti
     applied = await upgradeDatabase(pool, { config: context.config(), progress, requested: true, copy });
   });
   try {
-    // The job system keeps its own tables; opening it brings them to its version.
+    // The job queue manages its own tables, and opening it migrates them.
     const log = openLog({ level: 'warn', service: 'schema', destination: context.stderr });
     const jobs = await openJobs({ url: postgres.url, queues: allQueues, works: false, log });
     await jobs.close();
@@ -87,7 +87,10 @@ const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOpti
   );
 };
 
-/** What processes need, and nothing with which the audit trail or the tables themselves could be changed. */
+/**
+ * Grants a role the rights that Lastro's processes need. It cannot alter tables or modify existing audit
+ * rows.
+ */
 const grant = (pool: Pool, ownSchema: string, name: string): Promise<void> =>
   transaction(pool, async (tx) => {
     const role = escapeIdentifier(name);

@@ -9,7 +9,7 @@ import {
   secretNames,
 } from '../../platform/security/installation-secrets.ts';
 
-/** `lastro secrets`: what every process of an installation has in common. */
+/** Registers `lastro secrets`, which manages the secrets shared by all processes of an installation. */
 export const register: RegisterCommands = (program, context) => {
   const secrets = program
     .command('secrets')

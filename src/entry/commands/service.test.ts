@@ -28,7 +28,7 @@ it('a standby process serves only /livez, and its metrics to this machine', asyn
 
   const port = await freePort();
   const env = { REGION_LEASE: pathToFileURL(lease).href, LASTRO_PORT: String(port) };
-  // It never reaches the database.
+  // A standby process never uses the database, so the pool is a stub.
   const running = runCommand(registerApi, ['api'], { pool: {} as pg.Pool, env, signal: ending.signal });
   const statusOf = (path: string, headers = {}): Promise<number | undefined> =>
     fetch(`http://127.0.0.1:${port}${path}`, { headers }).then(

@@ -11,7 +11,7 @@ import { startShutdownTimeout } from './shutdown-timeout.ts';
 
 type Running = {
   line: Record<string, unknown>;
-  /** Called in reverse order. */
+  /** Shutdown functions, called in reverse order. */
   closers: (() => Promise<void>)[];
 };
 
@@ -30,7 +30,7 @@ const run = async (
   standby.onActive();
   const postgres = await openCommandPostgres(config, stderr);
   closing.defer(postgres.close);
-  // It was needed only for the upgrade; the process has its own pools.
+  // This pool was needed only for the schema upgrade. The service opens its own.
   await postgres.pool.end();
   const parts = await openParts(
     { config, databaseUrl: postgres.url },

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
 
-/** Amazon ECS and Kubernetes kill what has not ended 30 s after SIGTERM. */
+/** The shutdown timeout. Amazon ECS and Kubernetes kill a process 30 s after SIGTERM. */
 const endWithinMs = 25_000;
 
 /**

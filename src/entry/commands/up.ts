@@ -8,19 +8,19 @@ type Options = { port?: string; home?: string; sandbox?: boolean; json?: boolean
 
 const run = async (context: CliContext, { port, home, sandbox, json }: Options): Promise<void> => {
   const { stdout, stderr, signal } = context;
-  // A flag is the variable said in another way: it is parsed, and refused, by the same rules.
+  // Flags override their environment variables, so that both are validated by the same rules.
   const config = parseConfig({
     ...context.env,
     ...(port === undefined ? {} : { LASTRO_PORT: port }),
     ...(home === undefined ? {} : { LASTRO_HOME: home }),
   });
-  // Loaded here: `--help` and a wrong setting need not wait for the whole product.
+  // Imported lazily, so that `--help` and configuration errors do not wait for the whole product to load.
   const { up } = await import('../up.ts');
   try {
     const running = await up({ config, sandbox, stderr, signal });
     try {
       const { addresses } = running;
-      // Since the process began: what the person at the terminal waited.
+      // The startup time, measured from the start of the process.
       const seconds = performance.now() / 1_000;
       const request = addresses.sandbox && !json ? await sampleRequest(addresses.sandbox) : undefined;
       const text = json
@@ -30,7 +30,7 @@ const run = async (context: CliContext, { port, home, sandbox, json }: Options):
       if (!signal.aborted) await once(signal, 'abort');
     } finally {
       stderr.write('lastro: shutting down; waiting for running requests and jobs\n');
-      // The embedded database is this machine's own, and takes the time that it needs to end.
+      // No timeout with the embedded database: it is local, and must be allowed to finish shutting down.
       if (config.DATABASE_URL) startShutdownTimeout(stderr);
       await running.stop();
     }

@@ -35,7 +35,10 @@ const docs = 'See docs/connections.md.';
 const timeoutMs = 10_000;
 const dayMs = 86_400_000;
 
-/** A connection that works, unless its client certificate is about to expire. */
+/**
+ * Returns the finding for a working connection: ok, unless its client certificate has expired or expires
+ * within 30 days.
+ */
 const working = (found: string, tls: TlsSettings | boolean | undefined): Finding => {
   const pem = typeof tls === 'object' ? pemOf(tls.cert) : undefined;
   const end = pem === undefined ? undefined : new X509Certificate(pem).validToDate;
@@ -69,7 +72,7 @@ const checkPartner = async (
   }
 };
 
-/** `partners` for those that share a connection, and one check for each that has its own. */
+/** Returns one check for all partners on the shared connection, and one for each partner with its own. */
 const partnerChecks = (config: Config, own: Connections['partners']): Checks => {
   const entries = Object.entries(partnerConnections(config)) as [PartnerName, PartnerConnection][];
   const groups = Map.groupBy(entries, ([name]) => (own[name] ? `partner ${name}` : 'partners'));
@@ -106,7 +109,10 @@ const partnerChecks = (config: Config, own: Connections['partners']): Checks => 
   return { ...checks, partners };
 };
 
-/** HEAD changes nothing at any server, and still goes through TLS, the token endpoint and the gateway. */
+/**
+ * Checks an HTTP connection with a HEAD request, which has no side effects but exercises TLS, the token
+ * endpoint and the gateway.
+ */
 const checkHttp = async (connection: HttpConnection): Promise<Finding> => {
   const client = openHttpClient(connection);
   const { origin } = new URL(connection.url);
@@ -204,7 +210,7 @@ const checkAlertRoutes = async (config: Config, { alerts }: Connections): Promis
     ['slack', 'teams'].includes(channel) ? (process.env[target] ?? []) : [],
   );
   for (const hook of new Set(hooks)) {
-    // A hook's path is a secret, and only its host is in question.
+    // Check only the webhook's host, because its path is a secret.
     const address = new URL(hook);
     const finding = await checkHttp(connectionFor(Object.values(alerts), address) ?? { url: address.origin });
     if (finding.status !== 'ok') return finding;

@@ -1,4 +1,4 @@
-/** What a check found. `advice` says what to do about a `warn` or a `fail`. */
+/** The result of a check. `advice` says how to fix a `warn` or a `fail`. */
 export type Finding = { status: 'ok' | 'warn' | 'fail'; found: string; advice?: string };
 
 /** Checks by their names. */

@@ -54,7 +54,10 @@ const checkIssuer = async (trusted: TrustedIssuer): Promise<Finding> => {
   }
 };
 
-/** Starts a sign-in with `prompt=none`: a client that is set up correctly gets `login_required` (OpenID Connect Core 3.1.2.6). */
+/**
+ * Checks the portal's client by starting a sign-in with `prompt=none`, which yields `login_required` if the
+ * client is set up correctly (OpenID Connect Core 3.1.2.6).
+ */
 const checkPortalClient = async ({ portal }: Identity, callback: string): Promise<Finding> => {
   const client = openIssuerClient({ ...portal, parameters: { ...portal.parameters, prompt: 'none' } });
   const { url } = await client.start(callback);
@@ -78,7 +81,8 @@ const checkPortalRights = async ({ issuers: [main] }: Identity): Promise<Finding
   const { claims } = await discoverIssuer(main.issuer).catch(() => ({ claims: [] as unknown[] }));
   if (claims.includes('scopes_filtered')) return ok('from scopes, which the issuer filters by person');
   const advice = `Map roles in OIDC_IDENTITY_FILE, or set OIDC_FILTERS_SCOPES if the issuer filters scopes by person. ${docs}`;
-  // An entry without roles is a choice: an installation that serves only the API.
+  // An identity entry without roles may be deliberate, for an API-only installation, so it gets only a
+  // warning.
   return (main.tokenScopes === 'api' ? fail : warn)('people who sign in at the portal get no rights', advice);
 };
 

@@ -32,7 +32,7 @@ export type PersonErasure = {
   readonly by: string;
   readonly at: Date;
   readonly dryRun: boolean;
-  /** For a replay: orders created after the original erasure are left alone. */
+  /** Set for a replay: orders created after this time, that of the original erasure, are not erased. */
   readonly until?: Date;
   /** Reports that are already known to contain the person. */
   readonly reports: readonly string[];
@@ -52,8 +52,10 @@ const eraseFreeText = async (db: Pool, request: PersonErasure): Promise<void> =>
 };
 
 /**
- * The one path for `lastro erase` and for its replay after a restore. Idempotent, and writes only to the database.
- * @param request `isHeld`: some area was under a legal hold at the time, which keeps all mandates and free text
+ * Erases a person from the database, for both `lastro erase` and its replay after a restore. Idempotent, and
+ * writes only to the database.
+ * @param request `isHeld` is true if any area was under a legal hold at the time, in which case all mandates
+ * and free text are kept
  */
 const eraseFromDatabase = async (
   db: Pool,
@@ -72,7 +74,8 @@ const eraseFromDatabase = async (
   ];
   if (!dryRun) {
     await expireReports(db, reports, at);
-    // Before the records go, which have the names to look for: a repeated run could not find them.
+    // Redact free text before deleting the records, because they hold the names to search for and a rerun
+    // could not find them.
     if (!request.isHeld) await eraseFreeText(db, request);
     await eraseOrders(db, erased, { by, at, reference });
     await eraseOrphanedMessages(db, cpf, at);
@@ -96,7 +99,7 @@ const entryShape = z.object({
   reports: z.array(z.string()),
 });
 
-/** Erases a person from the database, and journals it so that no restore brings them back. */
+/** Erases a person from the database, and journals the erasure so that it is reapplied after a restore. */
 export const erasePerson = async (
   journal: Journal,
   request: PersonErasure & { readonly heldAreas: readonly string[] },
@@ -122,11 +125,14 @@ export const erasePerson = async (
   return done;
 };
 
-/** What `replayErasures` did. */
+/** The result of `replayErasures`. */
 export type ErasuresReplayed = {
   readonly references: readonly string[];
   readonly orders: number;
-  /** Erasures whose person a mandate needs again, because the change that ended their term was undone. */
+  /**
+   * References of the erasures whose person is kept by a mandate again, because the restore undid the end of
+   * their term.
+   */
   readonly keptByMandates: readonly string[];
 };
 
@@ -138,7 +144,8 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
   let orders = 0;
   const keptByMandates = new Set<string>();
   for (const erasure of erasures) {
-    // By their keys: at the restored time they may still have been open or held, which keeps an order.
+    // Erase the journaled orders by key: in the restored state they may still be open or on hold, which would
+    // protect them.
     const { rows } = await db.query<{ orderId: string; areaId: string }>(
       'SELECT envelope_id AS "orderId", area_id AS "areaId" FROM envelopes WHERE envelope_id = ANY ($1)',
       [erasure.orders],
@@ -162,8 +169,8 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
 };
 
 /**
- * Reapplies the erasures to the lake, which the restore took back too. Nothing may be deleted until the replay is complete,
- * so it keeps the earlier snapshots, and returns the step that expires them.
+ * Reapplies the erasures to the lake, which the restore also rolled back. Nothing may be deleted until the
+ * replay is complete, so it keeps the earlier snapshots and returns a function that expires them.
  */
 export const replayLakeErasures = async (
   opened: Parameters<typeof withLakeDeps>[0] & { readonly journal: Journal },
@@ -192,7 +199,7 @@ export const replayLakeErasures = async (
   return () => replay(false);
 };
 
-/** Large tables in which no erasure looks for a person. */
+/** Large tables that `findSubjects` skips, because erasures never search them. */
 const skippedTables = [
   'archive_receipts',
   'evidencias',

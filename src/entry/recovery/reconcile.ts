@@ -52,7 +52,8 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     const journal = openJournal(config, pool, lake.store);
     const backlog = await readBacklog(journal);
     const withdrawals = await replayWithdrawals(pool, backlog);
-    // Before the keys are checked, which may have been rotated, and before erasures, which change mandates and orders.
+    // Replay these first: they may rotate the keys loaded below, and the erasures must see the changed
+    // mandates and orders.
     const undone = await replayWithJobs(request, journal, backlog);
     const deps = {
       pool,
@@ -66,7 +67,8 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     };
     const writesStore = mode === 'take over';
     const unknownBatches = await archiving.findUnknownBatches(deps);
-    // Before the archive's legal holds: one that was set after an erasure must not keep what that erasure removed.
+    // Replay erasures before the archive's legal holds, so that a hold set after an erasure does not keep the
+    // erased data.
     const erasures = await replayErasures(journal, backlog);
     const archiveRequest = { backlog, unknownBatches, writesStore, acceptLoss };
     const { problems: lost, ...archive } = await archiving.reconcileArchive(deps, archiveRequest);
@@ -120,7 +122,10 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     return { result, text: reconciliationText(result, mode) };
   });
 
-/** Reapplied endings are announced to the areas through the job queue, which is opened only if there are any. */
+/**
+ * Replays the journaled order desk changes. The job queue, which notifies areas of ended orders, is opened
+ * only if needed.
+ */
 const replayWithJobs = async (
   { config, pool }: ReconcileRequest,
   journal: Journal,
@@ -165,20 +170,27 @@ const journalProblems = async (
   ];
 };
 
-/** Not through the lake, which reads a table before it drops it. The files stay. */
+/**
+ * Drops tables directly from the catalog, because the lake would try to read them first. Their files are
+ * kept.
+ */
 const dropFromCatalog = async (db: Db, tables: readonly string[]): Promise<void> => {
   const catalog = jdbcCatalog({ db });
   for (const name of tables.map(parseTableName))
     await catalog.swap(name, { from: await catalog.load(name), to: null });
 };
 
-/** Starts the recovery window for what the abandoned history left in the store; returns the folders of its new tables. */
+/**
+ * Starts the recovery window for files written after the restored time. Returns the folders of the tables
+ * created since then.
+ */
 const releaseAbandonedFiles = async (db: Db, lake: Lake): Promise<string[]> => {
   await restartRecoveryWindow(lake);
   const { rows } = await db.query<{ since: Date | null }>(
     'SELECT max(created_at) AS since FROM journal_segments',
   );
-  // A database that never wrote to the journal, such as a new one, cannot tell what came after it.
+  // Without journal segments, as in a new database, there is no time from which to tell which files are
+  // newer.
   const since = rows[0]?.since;
   if (!since) return [];
   const after = new Date(lake.clock().getTime() + (lake.recovery?.windowMs ?? 0));

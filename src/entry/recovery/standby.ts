@@ -8,7 +8,9 @@ import { describePortError } from '../ports.ts';
 export type StandbyServer = {
   /** Records the time since the lease was last renewed. */
   readonly onStandby: (leaseAgeMs: number) => void;
-  /** The region got the lease. The process is starting, and no longer counts as a standby. */
+  /**
+   * Called once the region holds the lease. From then on the process is starting up and no longer a standby.
+   */
   readonly onActive: () => void;
   readonly close: () => Promise<void>;
 };

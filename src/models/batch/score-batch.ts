@@ -28,7 +28,10 @@ export const scoreKind = 'model_score';
 
 export type BatchRequest = {
   readonly version: Version;
-  /** SQL over the lake with the key and the version's variables, or its customer's key in place of the features. */
+  /**
+   * A lake query that returns the key and the version's variables. The customer's key can replace those that
+   * are features.
+   */
   readonly sql: string;
   readonly key: string;
   /** The table whose rows are replaced by the scores. */
@@ -63,12 +66,16 @@ const columns = [
   },
 ] as const satisfies TableDefinition['columns'];
 
-/** Each variable's points, and the score. An imported model has no points in SQL. */
+/**
+ * Builds the SQL relation with each row's score and reason variables. An imported model has no per-variable
+ * points in SQL, so it has no reasons.
+ */
 const scoredSql = ({ card, onnx }: Artefact, score: string): string => {
   if (onnx) return `(SELECT *, ${score} AS _pontos, NULL::VARCHAR AS _motivos FROM ${people})`;
   const { base, characteristics } = card;
   const points = characteristics.map((each, at) => `${pointsSql(each)} AS _p${at}`);
-  // Points and position in one integer, so that `least` finds the reasons in the order of `reasonsOf` without a sort.
+  // Encode points and position in one integer, so that `least` finds the reasons in the order of `reasonsOf`
+  // without a sort.
   const size = characteristics.length;
   const ranks = characteristics.map(
     (_, at) => `CASE WHEN _p${at} <= -${minReasonPoints} THEN _p${at} * ${size} + ${at} END AS _r${at}`,
@@ -94,7 +101,10 @@ const unknownNamesSql = ({ card }: Artefact): string => {
   return `nullif(concat_ws(',', ${names.join(', ')}), '')`;
 };
 
-/** The features that a batch stores as evidence. They are hidden like a decision's variables in the lake. */
+/**
+ * Returns the feature columns that a batch stores as evidence. They are hidden in the lake, like a decision's
+ * variables.
+ */
 const evidenceColumns = ({ card, features }: Artefact) =>
   card.characteristics
     .filter(({ variable }) => featureNames(features).includes(variable))
@@ -106,7 +116,9 @@ const evidenceColumns = ({ card, features }: Artefact) =>
       } as const,
     }));
 
-/** The output table, with the columns that an earlier release or version did not write. */
+/**
+ * Opens or creates the output table, and adds any columns that an earlier release or version did not write.
+ */
 const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact): Promise<Table> => {
   const wanted = [...columns, ...evidenceColumns(artefact).map(({ column }) => column)];
   const definition = {
@@ -114,7 +126,7 @@ const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact)
     owner: `credit model ${artefact.model}`,
     readers: { areas: [artefact.area] },
   };
-  // An existing table is never adopted: its rows would be replaced.
+  // Never adopt someone else's table, because its rows would be replaced.
   const found = await ensureTable(lake, name, definition, () => false);
   const present = currentSchema(found.metadata).fields.map((field) => field.name);
   const added = wanted.filter((column) => !present.includes(column.name));
@@ -134,7 +146,10 @@ const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact)
     : declarePersonal(lake, table, Object.fromEntries(evidence.map((each) => [each, 'hidden' as const])));
 };
 
-/** The source's rows, with the version's features, and the snapshots that were read for them. */
+/**
+ * Reads the source rows and adds the version's features. Also returns the snapshots that the features were
+ * read from.
+ */
 const readRows = async (
   deps: TrainDeps,
   { area, customer, features = [] }: Artefact,
@@ -187,9 +202,10 @@ const gatherRows = async (
 };
 
 /**
- * Scores a query's rows and replaces a lake table with the result in one commit, so running it twice is harmless. The
- * scores equal those of the API, but nobody is explored, and no decision or review is stored.
- * @throws ExpectedError a column is missing, the key is not unique, or the table belongs to another writer
+ * Scores a query's rows and replaces a lake table with the result in one commit, so running it twice is
+ * harmless. The scores equal those of the API, but there is no exploration, and no decision or review is
+ * stored.
+ * @throws ExpectedError if a column is missing, the key is not unique, or the table belongs to another writer
  */
 export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<BatchResult> => {
   const { pool, clock, session } = deps;

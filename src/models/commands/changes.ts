@@ -15,7 +15,7 @@ const requester = (reason: string): Requester => ({ by: runOrigin().startedBy, r
 const awaitsSecondPerson =
   'requested; it takes effect when a second person runs the same command or approves it in the portal';
 
-/** `lastro model promote` */
+/** Runs `lastro model promote`, which makes a version the champion. */
 export const promoteCommand = async (
   context: CliContext,
   name: string,
@@ -43,7 +43,7 @@ export const promoteCommand = async (
   );
 };
 
-/** `lastro model rollback` */
+/** Runs `lastro model rollback`, which reinstates the previous champion. */
 export const rollbackCommand = async (
   context: CliContext,
   name: string,
@@ -54,7 +54,7 @@ export const rollbackCommand = async (
   const former = await formerChampion(pool, name, from);
   if (former === undefined) throw new ExpectedError(`model ${name} has no previous champion`, 1);
   const version = await findVersion(pool, name, String(former));
-  // It was the champion before, so it needs neither the gate nor a second person.
+  // A former champion needs neither the promotion gate nor a second approver.
   const change = { ...requester(reason), from, despiteObjections: true };
   await withOpened(openCommandOutbox(context), (outbox) =>
     transaction(pool, (tx) => promote(outbox, tx, version, change)),
@@ -68,7 +68,7 @@ export const rollbackCommand = async (
   );
 };
 
-/** `lastro model cut-off` */
+/** Runs `lastro model cut-off`, which changes the champion's cut-off without retraining. */
 export const cutOffCommand = async (
   context: CliContext,
   name: string,

@@ -51,7 +51,7 @@ const describe = ({ rows, defaultRate, variables, skipped, proxies }: Proposal):
   ];
 };
 
-/** `lastro model new` */
+/** Runs `lastro model new`, which writes a model definition and an example application. */
 export const newCommand = async (context: CliContext, name: string, options: NewOptions): Promise<void> => {
   if (!/^[a-z][a-z0-9_]{0,60}$/.test(name))
     throw new ExpectedError(

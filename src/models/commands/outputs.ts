@@ -17,7 +17,7 @@ import { compareWithChampion } from './gate.ts';
 const versionOrNewest = async (db: Db, name: string, named: string | undefined): Promise<Version> =>
   findVersion(db, name, named ?? String((await listVersions(db, name))[0]?.number ?? 1));
 
-/** `lastro model report` */
+/** Runs `lastro model report`, which writes a version's validation report as HTML. */
 export const reportCommand = async (
   context: CliContext,
   name: string,
@@ -36,7 +36,7 @@ export const reportCommand = async (
 
 export type ScoreOptions = { from: string; table: string; key: string; at?: string; json?: boolean };
 
-/** `lastro model score` */
+/** Runs `lastro model score`, which scores a table or query into a lake table. */
 export const scoreCommand = async (
   context: CliContext,
   name: string,

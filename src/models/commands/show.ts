@@ -19,7 +19,7 @@ const percent = (value: number): string => `${(value * 100).toFixed(1)} %`;
 const figures = ({ auc, aucError, ks }: Pick<Evaluation, 'auc' | 'aucError' | 'ks'>): string =>
   `AUC ${auc?.toFixed(3) ?? 'unknown'} ± ${aucError?.toFixed(3) ?? '?'}, KS ${ks?.toFixed(3) ?? 'unknown'}`;
 
-/** A version in a few lines. */
+/** Formats a short summary of a version and its evaluation. */
 export const showVersion = ({ model, number, versionId, asOf, evaluation, objections }: Version): string => {
   const { people, bad, unripe, outOfTime, recent } = evaluation;
   return [
@@ -62,7 +62,7 @@ const showCard = (
   }),
 ];
 
-/** `lastro model list` */
+/** Runs `lastro model list`, which lists the declared models with their champions. */
 export const listCommand = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
   const { listed, broken } = await loadModels(context.config().LASTRO_MODELS);
   const pool = await context.postgres();
@@ -85,7 +85,7 @@ export const listCommand = async (context: CliContext, { json }: { json?: boolea
   await writeOutput(context, json, [...rows, ...broken], text);
 };
 
-/** `lastro model show` */
+/** Runs `lastro model show`, which prints a model's history or one version's scorecard. */
 export const showCommand = async (
   context: CliContext,
   name: string,
@@ -144,13 +144,13 @@ export const showCommand = async (
   );
 };
 
-/** `lastro model explain` */
+/** Runs `lastro model explain`, which prints the reasons for a decision. */
 export const explainCommand = async (
   context: CliContext,
   decisionId: string,
   { json }: { json?: boolean },
 ): Promise<void> => {
-  // Whoever has the database sees every area.
+  // A CLI user has direct database access, so no area filter applies.
   const decision = await findDecision(await context.postgres(), { areas: new Set(['*']) }, decisionId);
   const { model, version, applicationId, decidedAt, score, cutOff, parts, unknown, review, explanation } =
     decision;

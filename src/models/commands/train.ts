@@ -18,7 +18,7 @@ const requireDay = (text: string | undefined): void => {
 
 export type TrainCommandOptions = { asOf?: string; reason: string; json?: boolean };
 
-/** `lastro model train` */
+/** Runs `lastro model train`, which trains a version and checks it against the promotion gate. */
 export const trainCommand = async (
   context: CliContext,
   name: string,
@@ -50,7 +50,7 @@ export const trainCommand = async (
 
 export type MonitorCommandOptions = { asOf?: string; check?: boolean; json?: boolean };
 
-/** `lastro model monitor` */
+/** Runs `lastro model monitor`, which measures the champion and prints its alerts. */
 export const monitorCommand = async (
   context: CliContext,
   name: string,
@@ -89,7 +89,7 @@ export const monitorCommand = async (
   });
 };
 
-/** `lastro model reproduce` */
+/** Runs `lastro model reproduce`, which retrains a version from its snapshots and compares the hashes. */
 export const reproduceCommand = (
   context: CliContext,
   name: string,

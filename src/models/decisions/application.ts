@@ -42,8 +42,10 @@ export const applicationSchema = z
 export type Application = z.output<typeof applicationSchema>;
 
 /**
- * The variables that a version reads, as its training data spell them. Others are not kept.
- * @throws Problem a variable is absent, which is not the same as unknown, or is no number
+ * Returns the variables that a version uses, with categories spelled as in its training data. Other variables
+ * are dropped.
+ * @throws Problem if a variable is omitted (an unknown value must be sent as null) or a numeric one is not a
+ * number
  */
 export const readVariables = ({ card }: Pick<Artefact, 'card'>, variables: Person): Person => {
   const person = readPerson(card, variables);

@@ -3,7 +3,10 @@ import { probabilityOf } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Application } from './application.ts';
 
-/** In [0, 1), by the application alone: asked again, it is decided alike. */
+/**
+ * Returns a pseudo-random number in [0, 1) derived from the model and application id, so that a repeated
+ * request gets the same decision.
+ */
 const drawOf = (model: string, applicationId: string): number =>
   createHash('sha256').update(`${model} ${applicationId}`).digest().readUIntBE(0, 6) / 2 ** 48;
 
@@ -21,11 +24,14 @@ export const decide = (
   const isApproved = passes || drawOf(model, applicationId) < propensity;
   return {
     isApproved,
-    /** The odds with which people like this one are approved. */
+    /** The probability that an application like this one is approved. */
     propensity,
-    /** Of being bad. */
+    /** The probability of default. */
     probability: probabilityOf(calibration, score),
-    /** Under the cut-off and approved all the same, so that the next version learns how such people fare. */
+    /**
+     * True if approved despite being below the cut-off, so that later versions can learn how such applicants
+     * perform.
+     */
     isExplored: isApproved && !passes,
   };
 };

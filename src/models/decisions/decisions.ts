@@ -69,8 +69,9 @@ const scorePerson = async ({ card, onnx }: Artefact, variables: Person): Promise
   onnx ? scoreByOnnx(onnx, variables) : scoreOf(card, variables);
 
 /**
- * The challenger's score; null if it reads something that was not given, or fails, which must not cost anybody a
- * decision. `known`: the champion's variables, whose features it shares if they are defined alike.
+ * Returns the challenger's score, or null if it lacks a variable or fails, so that it never blocks a
+ * decision. `known` holds the champion's variables, which are reused if both versions define the same
+ * features.
  */
 const shadowScore = async (
   deps: LookupDeps,
@@ -94,7 +95,10 @@ const shadowScore = async (
   }
 };
 
-/** @throws Problem `not-found` no such model decides, or it is another area's */
+/**
+ * Loads a model's champion.
+ * @throws Problem `not-found` if the model has no champion or belongs to another area
+ */
 const championOf = async (db: Db, principal: Principal, model: string) => {
   const roles = await currentRoles(db, model);
   const artefact = roles.champion === undefined ? undefined : await loadWithCutOff(db, model, roles.champion);
@@ -107,8 +111,8 @@ const championOf = async (db: Db, principal: Principal, model: string) => {
 };
 
 /**
- * Decides an application by the version that is the champion now. The evidence is stored before the answer is given.
- * With an idempotency key the same body is answered again.
+ * Decides an application with the current champion, and stores the evidence before responding. A repeated
+ * request with the same idempotency key gets the first response.
  * @throws Problem `not-found`, `validation-failed`, `idempotency-key-reused`, `request-in-progress`
  */
 export const decideApplication = async (
@@ -180,11 +184,17 @@ const viewOf = async (db: Db, kept: StoredDecision): Promise<DecisionView> => {
 
 type Areas = Pick<Principal, 'areas'>;
 
-/** @throws Problem `not-found` also where it is another area's */
+/**
+ * Returns a decision with its reasons.
+ * @throws Problem `not-found` if it does not exist or belongs to another area
+ */
 export const findDecision = async (db: Db, principal: Areas, decisionId: string): Promise<DecisionView> =>
   viewOf(db, await requireDecision(db, principal, decisionId));
 
-/** The decision as it is kept. @throws Problem `not-found` also where it is another area's */
+/**
+ * Returns a stored decision.
+ * @throws Problem `not-found` if it does not exist or belongs to another area
+ */
 export const requireDecision = async (
   db: Db,
   principal: Areas,
@@ -199,7 +209,7 @@ export const requireDecision = async (
 export type DecisionFilter = {
   readonly model?: string | undefined;
   readonly applicationId?: string | undefined;
-  /** Only those that a person asked to be reviewed, and that nobody has answered. */
+  /** If true, lists only decisions with an open review. */
   readonly awaitsReview?: boolean;
   readonly cursor?: string | undefined;
   readonly limit: number;

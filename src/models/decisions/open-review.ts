@@ -3,7 +3,7 @@ import type { DecisionView } from './view.ts';
 
 type Review = NonNullable<DecisionView['review']>;
 
-/** Lei 12.414/2011, art. 5, § 3: the answer is due within ten days. */
+/** The time allowed to answer a review: ten days, under Lei 12.414/2011, art. 5, § 3. */
 const answerWithinMs = 10 * 86_400_000;
 
 export const newReview = (at: Date, request: string): Review => ({

@@ -12,7 +12,10 @@ import type { Artefact } from '../training/artefact.ts';
 /** An application is referred to a person if more than `maxMissing` of these variables have no value. */
 type ReferralRule = { readonly variables: readonly Characteristic[]; readonly maxMissing: number };
 
-/** Counts only the variables that most applicants had in training: it is normal for a sparse one to be missing. */
+/**
+ * Builds the referral rule. It counts only variables that most training applicants had, because sparse ones
+ * are normally missing.
+ */
 const referralRule = ({ card, approve }: Pick<Artefact, 'card' | 'approve'>): ReferralRule => {
   const variables = card.characteristics.filter(
     ({ bins }) => peopleOf(totalOf(bins.slice(-1))) < peopleOf(totalOf(bins)) / 2,

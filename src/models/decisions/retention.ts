@@ -13,7 +13,7 @@ export type RetentionDeps = {
   readonly log: Log;
 };
 
-// Ids sort by time: no index of days is needed. A review that waits for its answer keeps its decision.
+// Ids sort by time, so no date index is needed. A decision with an open review is kept.
 const expiredSql = `
   DELETE FROM decisoes_credito WHERE decisao_id = ANY (ARRAY(
     SELECT decisao_id FROM decisoes_credito d WHERE area_id = $1 AND decisao_id < $2
@@ -21,8 +21,9 @@ const expiredSql = `
     ORDER BY decisao_id LIMIT ${batch}))`;
 
 /**
- * Removes credit decisions that are past the term for which their area keeps evidence, with their reviews; the lake
- * follows. Those of an area under a legal hold stay. An area whose term can't be asked for waits for the next day.
+ * Deletes credit decisions and their reviews once their area's evidence retention period has passed. The lake
+ * export picks up the deletions. Skips areas under a legal hold, and retries the next day if an area's period
+ * cannot be fetched.
  */
 export const removeExpiredDecisions = async ({
   db,
@@ -30,7 +31,7 @@ export const removeExpiredDecisions = async ({
   clock,
   log,
 }: RetentionDeps): Promise<number> => {
-  // A restored database may lack a legal hold.
+  // Delete nothing before a restored database is reconciled, because it may lack a legal hold.
   if (await awaitsReconciliation(db)) return 0;
   const now = clock();
   const { rows } = await db.query<{ area: string }>(

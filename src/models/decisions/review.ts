@@ -8,7 +8,8 @@ import { insertReview, newReview } from './open-review.ts';
 import type { DecisionView } from './view.ts';
 
 /**
- * Has a person look at a decision again (LGPD, art. 20; Lei 12.414/2011, art. 5, VI). Asked twice, the first time counts.
+ * Requests a human review of a decision (LGPD, art. 20; Lei 12.414/2011, art. 5, VI). A repeated request has
+ * no effect.
  * @throws Problem `not-found`
  */
 export const requestReview = async (
@@ -36,9 +37,10 @@ export const requestReview = async (
 export type ReviewAnswer = { readonly outcome: 'upheld' | 'changed'; readonly answer: string };
 
 /**
- * Answers a review. What the model said stays in the evidence; a changed outcome stands beside it.
- * @throws Problem `forbidden` the token speaks for a system, not for a person; `not-found`; `conflict` nobody asked for
- * it, or it is answered
+ * Records the answer to a review. The model's decision stays in the evidence, and a changed outcome is stored
+ * next to it.
+ * @throws Problem `forbidden` if the token is a system's rather than a person's; `not-found`; `conflict` if
+ * there is no open review
  */
 export const answerReview = async (
   deps: DecisionDeps,

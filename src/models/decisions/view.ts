@@ -143,7 +143,7 @@ export type StoredDecision = Pick<
 > & {
   readonly decidedAt: Date;
   readonly isApproved: boolean;
-  /** Null for decisions of release 0.2, which all used their version's cut-off. */
+  /** The cut-off that applied. Null for decisions of release 0.2, which all used their version's cut-off. */
   readonly cutOff: number | null;
   readonly variables: Person;
 };
@@ -151,7 +151,7 @@ export type StoredDecision = Pick<
 const instantSql = (column: string): string =>
   `to_char(${column} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
 
-/** Selects kept decisions; a WHERE may follow. */
+/** The query for stored decisions with their reviews. Callers append a WHERE clause. */
 export const selectDecisions = `
   SELECT decisao_id AS "decisionId", modelo AS model, versao AS version, area_id AS "areaId", proposta_id AS "applicationId",
     data_decisao AS "decidedAt", decisao = 'aprovada' AS "isApproved", explorada AS explored, encaminhada AS referred, corte AS "cutOff", pontuacao AS score,
@@ -161,7 +161,7 @@ export const selectDecisions = `
       'outcome', CASE r.resultado WHEN 'mantida' THEN 'upheld' WHEN 'revista' THEN 'changed' END) END AS review
   FROM decisoes_credito d LEFT JOIN revisoes_decisao r USING (decisao_id)`;
 
-/** What was decided, with the reasons that follow from the version and the variables as they were seen. */
+/** Builds the API view of a decision, deriving the reasons from its version and stored variables. */
 export const decisionView = (
   { isApproved, variables, decidedAt, ...kept }: StoredDecision,
   artefact: Artefact,

@@ -25,8 +25,9 @@ const variable = z.strictObject({
     })
     .optional(),
   /**
-   * For a category that training did not see, and for a missing value if training had too few: `refer` the application to
-   * a person (default), or score the value as the `worst` bin or as the `average` applicant.
+   * How to treat a category that training did not see, or a missing value if training had too few: `refer`
+   * the application to a person (default), or score the value as the `worst` bin or as the `average`
+   * applicant.
    */
   unknown: z.enum(['refer', 'worst', 'average']).optional(),
   /** The data source, such as `cadastro` or `bureau`. Customers may ask which data were used and where they came from. */

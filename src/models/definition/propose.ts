@@ -27,9 +27,9 @@ export type Proposal = {
   readonly proxies: readonly string[];
   readonly rows: number;
   readonly defaultRate: number;
-  /** Approves applicants who are safer than the average. */
+  /** A cut-off that approves applicants who are safer than the average. */
   readonly cutOff: number;
-  /** The variables of one row, for a first request. */
+  /** The variables of one row, for the example application. */
   readonly sample: Readonly<Record<string, unknown>>;
 };
 
@@ -48,7 +48,10 @@ const reserved = [
 const isInteger = (type: string): boolean => /^U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT)$/.test(type);
 const isNumber = (type: string): boolean => isInteger(type) || /^(DOUBLE|FLOAT|DECIMAL)/.test(type);
 
-/** The SQL condition for a default. @throws ExpectedError the target is not binary, or its coding is ambiguous */
+/**
+ * Returns the SQL condition for a default.
+ * @throws ExpectedError if the target is not binary or its coding is ambiguous
+ */
 const defaultSql = async (
   { connection }: DuckSession,
   relation: string,

@@ -8,7 +8,10 @@ import { modelKit } from './define.ts';
 export type Listed = { readonly model: Model; readonly file: string };
 export type Catalogue = { readonly listed: readonly Listed[]; readonly broken: readonly BrokenFile[] };
 
-/** Every model that the files of LASTRO_MODELS declare. A file that declares none keeps no other from being used. */
+/**
+ * Loads every model declared in the LASTRO_MODELS folder. An invalid file is reported as broken and does not
+ * affect the others.
+ */
 export const loadModels = async (folder: string | undefined): Promise<Catalogue> => {
   const listed: Listed[] = [];
   const broken: BrokenFile[] = [];
@@ -38,14 +41,17 @@ export const loadModels = async (folder: string | undefined): Promise<Catalogue>
 const withFileBeside = (model: Model, file: string): Model =>
   model.onnx ? { ...model, onnx: { ...model.onnx, file: resolve(dirname(file), model.onnx.file) } } : model;
 
-/** A file of features that several models import. */
+/** Whether a file's export is a set of features for models to import, rather than a model. */
 const isFeatures = (value: unknown): boolean =>
   featuresSchema.array().min(1).safeParse([value].flat()).success;
 
 const isModel = (value: unknown): value is Model =>
   typeof value === 'object' && value !== null && 'checked' in value && value.checked === true;
 
-/** @throws ExpectedError no file declares it; of files that are broken, what is wrong with them */
+/**
+ * Finds a model by name.
+ * @throws ExpectedError if no file declares it; the message also lists the broken files
+ */
 export const modelNamed = ({ listed, broken }: Catalogue, name: string): Model => {
   const found = listed.find(({ model }) => model.name === name);
   if (found) return found.model;

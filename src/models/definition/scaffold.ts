@@ -1,12 +1,15 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
 import type { Proposal } from './propose.ts';
 
-/** A JavaScript string literal. */
+/** Quotes text as a JavaScript string literal. */
 const literal = (text: string): string => `'${text.replaceAll(/['\\]/g, '\\$&').replaceAll('\n', '\\n')}'`;
 
 const templateText = (text: string): string => text.replaceAll(/[`\\]|\$(?=\{)/g, '\\$&');
 
-/** The definition that `lastro model new` writes without a table. It trains as it is, on generated rows. */
+/**
+ * Returns the definition that `lastro model new` writes without a table. It can be trained unchanged, on
+ * generated rows.
+ */
 export const exampleDefinition = (
   name: string,
   area: string,
@@ -45,7 +48,10 @@ export default defineModel({
 
 export const exampleVariables = { renda: 8_500, setor: 'servicos' };
 
-/** A name of plain words reads as a label. A code such as `pay_0` stays as it is, and the gate asks for a label. */
+/**
+ * Turns a column name made of plain words into a label. A code such as `pay_0` is left unchanged, so the gate
+ * will ask for a label.
+ */
 const labelOf = (name: string): string =>
   /^[a-z]+(_([a-z]+|\d+[a-z]+))*$/.test(name)
     ? name.charAt(0).toUpperCase() + name.slice(1).replaceAll('_', ' ')

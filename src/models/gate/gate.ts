@@ -1,7 +1,7 @@
 import type { Comparison } from '../scorecard/compare.ts';
 import type { Backtest, Evaluation } from '../training/evaluation.ts';
 
-/** Fewer defaults say too little about whom to refuse. This is a judgement, not a theorem. */
+/** The minimum number of defaults to train on. It is a judgement call, not derived from theory. */
 const minBad = 200;
 
 /** The max loss of AUC that still counts as ranking equally well, provided that it is also within chance. */
@@ -18,13 +18,16 @@ export type Trial = {
   readonly againstChampion: Comparison | null | undefined;
   /** The champion's predicted and actual defaults on the candidate's back-test months. */
   readonly championBacktest?: Backtest | null | undefined;
-  /** The candidate's on the same months, if those are not its own back-test months. */
+  /** The candidate's back-test on the compared months, if they differ from its own back-test months. */
   readonly candidateBacktest?: Backtest | null | undefined;
 };
 
 const shown = (share: number): string => share.toFixed(3);
 
-/** The champion's level is wrong beyond chance, and the candidate's is clearly closer. */
+/**
+ * Whether the champion's predicted default level is significantly wrong and the candidate's is clearly
+ * closer.
+ */
 const isBetterCalibrated = (candidate: Backtest, champion: Backtest): boolean => {
   const gap = ({ real, expected }: Backtest): number => Math.abs(real - expected);
   return gap(champion) > 2 * champion.error && gap(candidate) < gap(champion) - champion.error;

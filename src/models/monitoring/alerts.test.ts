@@ -4,7 +4,7 @@ import { alertsOf, retrainReason } from './alerts.ts';
 import { figuresOf, type ScoredPeople } from './figures.ts';
 import type { Drift, ModelAlert } from './report.ts';
 
-/** One good person in two at 500 points, nine in ten at 600. */
+/** A model that predicts a default rate of 50% at 500 points and 10% at 600. */
 const artefact: Artefact = {
   format: 1,
   model: 'm',
@@ -34,7 +34,7 @@ const some = (score: number, outcome: ScoredPeople['outcome'], people: number): 
   result: 0,
 });
 
-/** A month's contracts: half at 500 points and half at 600, with these bad ones. */
+/** Builds a month with 1,000 contracts at 500 points and 1,000 at 600, with the given numbers of defaults. */
 const month = (name: string, [bad500, bad600]: readonly [number, number]) => ({
   month: name,
   ...figuresOf(

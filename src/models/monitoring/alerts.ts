@@ -9,7 +9,10 @@ type Ripe = MonthFigures & {
 
 const isMatured = (month: MonthFigures): month is Ripe => month.expected !== null && month.real !== null;
 
-/** Beyond chance: an AUC by two standard errors under the expected one, a default rate by three off it. */
+/**
+ * The significance thresholds: an AUC two standard errors below the prediction, or a default rate three away
+ * from it.
+ */
 const ranksWorse = ({ expected, real }: Ripe): boolean =>
   expected.auc !== null && real.auc !== null && real.auc < expected.auc - 2 * (real.aucError ?? Infinity);
 const paysOtherwise = ({ expected, real }: Ripe): boolean =>
@@ -35,7 +38,7 @@ const outcomeAlerts = (months: readonly MonthFigures[]): ModelAlert[] => {
   return checks
     .filter(({ isOff }) => isOff(last))
     .map(({ name, isOff, words }) => {
-      // One month may be bad luck. Two in a row are not.
+      // One deviating month may be chance, so only two in a row are critical.
       const severity = before && isOff(before) ? 'critical' : 'warning';
       return { name, severity, month, subject: 'pontuacao', words };
     });
@@ -67,7 +70,7 @@ export const psiAlert = (
   ];
 };
 
-/** What is wrong, from the figures of the months (oldest first) and the drift of the newest ones. */
+/** Derives a model's alerts from its monthly figures (oldest first) and the drift of the newest months. */
 export const alertsOf = (months: readonly MonthFigures[], drift: readonly Drift[]): ModelAlert[] => {
   const newest = months.at(-1);
   if (!newest) return [];
@@ -81,9 +84,9 @@ export const alertsOf = (months: readonly MonthFigures[], drift: readonly Drift[
 const yearMs = 365 * 86_400_000;
 
 /**
- * Why a new version should be trained now, or null. Reasons are outcomes that stay off the predictions, and a version
- * that is a year old. Drift is none: the ranking may hold, and the new applicants have no outcomes yet. A data quality
- * alert on the training data blocks retraining.
+ * Returns the reason to retrain now, or null. The reasons are outcomes that keep deviating from the
+ * predictions, and a version that is a year old. Drift is not one: the ranking may still hold, and the new
+ * applicants have no outcomes yet. A quality alert on the training data blocks retraining.
  */
 export const retrainReason = (
   alerts: readonly ModelAlert[],

@@ -11,7 +11,7 @@ import type { Drift } from './report.ts';
 
 export type Watched = {
   readonly artefact: Artefact;
-  /** The day as of which it was trained. */
+  /** The as-of date of the version's training. */
   readonly trainedAsOf: string;
 };
 
@@ -19,7 +19,10 @@ export type Watched = {
 export const firstUnseenMonth = ({ artefact, trainedAsOf }: Watched): string =>
   `date_trunc('month', ${dateSql(trainedAsOf)} - INTERVAL ${artefact.months} MONTH)`;
 
-/** Rows whose category the training months did not have. The bin of rare categories would hide them. */
+/**
+ * Counts the rows whose category did not occur in the training months. The bin of rare categories would hide
+ * them.
+ */
 const countNewCategories = async (
   { session }: PeopleDeps,
   watched: Watched,

@@ -13,17 +13,20 @@ import {
 import type { Artefact } from '../training/artefact.ts';
 import type { Figures } from './report.ts';
 
-/** Applicants with one score and one end. `outcome` null: there is no contract. */
+/** A group of applicants with the same score and outcome. `outcome` is null if they have no contract. */
 export type ScoredPeople = {
   readonly score: number;
   readonly isApproved: boolean;
   readonly outcome: 'bom' | 'mau' | 'imaturo' | null;
-  /** Nobody of them was learned from: the score's quality can be told by them. */
+  /** True if they were not in the training data, so they can be used to evaluate the score. */
   readonly isFresh: boolean;
   readonly people: number;
-  /** How many each of them stands for: more than one where refused people were explored. */
+  /** The sampling weight. It exceeds 1 for explored applicants, who represent refused ones. */
   readonly weight: number;
-  /** Asked for, and earned or lost so far, in the unit of the declaration's `valor` and `resultado`. */
+  /**
+   * The amount requested and the profit or loss to date, in the units of the definition's `valor` and
+   * `resultado`.
+   */
   readonly amount: number;
   readonly result: number;
 };
@@ -77,7 +80,7 @@ const realOf = (people: readonly ScoredPeople[], { approve, calibration }: Artef
     return chance * (1 - chance);
   };
   const seen = sum(cells.map((cell) => cell.squares * variance(cell))) / (good + bad) ** 2;
-  // What is expected was measured on people too, and is as uncertain as they were few.
+  // The prediction has sampling error too, because it was calibrated on a finite sample.
   const learned = sum(cells.map((cell) => cell.weight * variance(cell))) / (good + bad) / calibration.people;
   return {
     ...qualityOf(bands),
@@ -89,7 +92,7 @@ const realOf = (people: readonly ScoredPeople[], { approve, calibration }: Artef
   };
 };
 
-/** The figures of some applicants, for instance those of one month: functions of counts alone. */
+/** Computes the monitoring figures of a set of applicants, such as one month's, from their counts. */
 export const figuresOf = (people: readonly ScoredPeople[], artefact: Artefact): Figures => {
   const count = (some: readonly ScoredPeople[]): number => sum(some.map((one) => one.people));
   const approved = people.filter(({ isApproved }) => isApproved);

@@ -2,10 +2,10 @@ import { driftAlert, psiAlert } from './alerts.ts';
 import type { Live, ModelAlert } from './report.ts';
 import { formatInteger, percent } from './wording.ts';
 
-/** Fewer decisions say too little about a distribution. */
+/** The minimum number of decisions needed to judge a distribution. */
 const minDecisions = 30;
 
-/** Longer than a weekend. */
+/** Days without a decision before an alert fires. Three, so that a weekend does not trigger it. */
 const minSilentDays = 3;
 
 const approvalAlert = (month: string, recent: NonNullable<Live['recent']>): ModelAlert[] => {
@@ -47,7 +47,9 @@ const volumeAlert = (
   ];
 };
 
-/** Alerts on the decisions made over HTTP. `month`: the first day of the month of the measurement. */
+/**
+ * Returns the alerts on live decisions, those made over HTTP. `month` is the first day of the measured month.
+ */
 export const liveAlerts = (month: string, { recent, volume }: Live): ModelAlert[] =>
   [
     ...volumeAlert(month, volume),

@@ -69,7 +69,10 @@ const variableDrift = async (
   return driftOf(deps, watched, 'decisoes');
 };
 
-/** The share of the training months' applicants that today's cut-off would approve; null if those months are gone. */
+/**
+ * Returns the share of the training months' applicants that today's cut-off would approve, or null if those
+ * months are no longer in the data.
+ */
 const expectedApproval = async (
   { session }: PeopleDeps,
   watched: Watched,

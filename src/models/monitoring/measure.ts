@@ -20,7 +20,7 @@ import { figuresOf, type ScoredPeople } from './figures.ts';
 import { portfolioAlerts } from './portfolio-alerts.ts';
 import type { Report, Side } from './report.ts';
 
-/** Applicants by a column, each group by score and end. */
+/** Counts applicants by the value of `key`, and within each value by score and outcome. */
 const countBy = async (
   { session }: PeopleDeps,
   key: string,
@@ -80,7 +80,7 @@ const compareVersions = async (
   };
 };
 
-/** What a version was trained on. */
+/** The definition, as-of date and snapshots that a version was trained with. */
 type Provenance = { readonly declaration: ModelDeclaration; readonly moment: TrainingAsOf };
 
 /**
@@ -103,7 +103,7 @@ const gatherCurrent = async (
     DROP TABLE ${people}; ALTER TABLE atuais RENAME TO ${people}`);
 };
 
-/** Measures the champion, and the challenger beside it, on the lake's applications as of a day. */
+/** Measures the champion, and any challenger, on the lake's applications as of a given day. */
 export const measure = async (
   deps: PeopleDeps,
   declaration: ModelDeclaration,
@@ -124,7 +124,7 @@ export const measure = async (
   });
   const { asOf } = moment;
   const { score, isFresh, card } = await scoresOf(deps, artefact);
-  // Applicants whose outcome had not matured at training time are as good as held out.
+  // Applicants whose outcome had not matured at training time also count as out of sample.
   const scores = {
     score,
     card,

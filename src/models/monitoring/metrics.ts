@@ -1,6 +1,9 @@
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
 
-/** What the rules of alerts are held against: how models do, and whether people get their answers in time. */
+/**
+ * Registers the gauges that alert rules use: critical model alerts, and decision reviews that are nearly due
+ * or overdue.
+ */
 export const openModelMetrics = (deps: GaugeDeps): void => {
   queriedGauge(
     deps,

@@ -24,7 +24,7 @@ export type MonitoringResult = {
   readonly number: number;
   readonly measuredAt: Date;
   readonly report: Report;
-  /** Why a new version should be learned; null: there is no reason. */
+  /** The reason to train a new version, or null if there is none. */
   readonly retrain: string | null;
 };
 
@@ -77,8 +77,8 @@ export const monitorModel = async (
       ];
       const isMeasured = measured.report.figures.length > 0 || Boolean(live?.recent);
       const report = { ...measured.report, alerts, live, measured: isMeasured };
-      // Outcomes mature by the month, so a second version in one month would see the same ones. An imported model is
-      // retrained by whoever brought it.
+      // Outcomes mature monthly, so a second version in the same month would see the same ones. An imported
+      // model is retrained externally.
       const isTrained =
         declaration.onnx !== undefined ||
         versions.some((version) => version.asOf.slice(0, 7) === moment.asOf.slice(0, 7));
@@ -102,7 +102,7 @@ export const monitorModel = async (
   );
 };
 
-/** Whatever its figures: they move from day to day. */
+/** Whether an alert is already in the list. Its text is ignored, because the figures in it change daily. */
 const isAmong = (
   alerts: readonly ModelAlert[],
   { name, severity, month, subject, source }: ModelAlert,

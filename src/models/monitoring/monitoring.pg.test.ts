@@ -52,7 +52,8 @@ test('a shift in the default rate fires an alert, which resolves when a person p
     { input: { model: 'nivel', reason: expect.stringContaining('Inadimplência real') } },
   ]);
 
-  // It ranks exactly as the champion does, so only its calibration can pass the gate.
+  // The new version ranks exactly as the champion does, so only better calibration can get it through the
+  // gate.
   expect(await desk.model('train', 'nivel', '--as-of', asOf)).toMatchObject({
     number: 2,
     objections: [],
@@ -70,7 +71,7 @@ test('a shift in the default rate fires an alert, which resolves when a person p
   );
   await watch.close();
 
-  // Equal ranking and a champion whose level is right: nothing is gained.
+  // A version with equal ranking gains nothing over a well-calibrated champion, so the gate objects.
   const third = await desk.model('train', 'nivel', '--as-of', '2025-09-01');
   expect(third.objections).toEqual([expect.stringContaining('not better calibrated')]);
 });
@@ -190,7 +191,7 @@ describe('live decisions', () => {
     expect(JSON.stringify(rows)).toContain('Comitê');
     await desk.define(portfolioModel('vivo', { nota: 'number' }));
     await expect(desk.model('train', 'vivo')).rejects.toThrow('the champion or challenger reads setor');
-    // A retrained version keeps it, unless the definition has a new one.
+    // A retrained version inherits the changed cut-off, unless its definition declares a new one.
     const cutOffAfter = async (approve, asOf) => {
       await desk.define(
         portfolioModel('vivo', { nota: 'number' }, { approve, columns: 'nota, setor, vencido' }),
@@ -241,7 +242,7 @@ test('a model that requires two people changes only when a second person agrees'
     'applied',
   ]);
 
-  // A definition that drops the rule cannot get around it.
+  // Removing the two-person rule from the definition does not bypass it.
   await desk.define({ ...portfolioModel('dupla', { nota: 'number', restricao: 'number' }), promote: 'gate' });
   expect(await desk.model('train', 'dupla', '--as-of', '2025-12-01')).toMatchObject({
     objections: [],

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-// What is measured of a model, as it is kept, and as the API answers it.
+// Schemas of a model's monitoring report, as stored and as returned by the API.
 
 export const rate = z.number().describe('0 to 1.');
 
@@ -121,7 +121,10 @@ export const reportSchema = {
     .describe('On applicants of the newest matured months that neither version was trained on.'),
 };
 
-/** `auc`, `default_rate`: outcomes are other than expected. `quality`: data are missing or unknown. `drift`: people changed. */
+/**
+ * A monitoring alert. `auc` and `default_rate`: outcomes deviate from the predictions. `quality`: values are
+ * missing or unknown. `drift`: the applicant population has changed.
+ */
 export type ModelAlert = z.output<typeof alert>;
 export type Figures = z.output<typeof figures>;
 export type MonthFigures = Report['figures'][number];

@@ -31,7 +31,10 @@ const definition = {
   sortBy: [{ column: 'mes' }, { column: 'grupo' }],
 } as const satisfies TableDefinition;
 
-/** What the figures of a model are made of, for whoever makes others: people by month, group and score. */
+/**
+ * Writes the counts behind a model's figures (applicants by month, group and score) as lake files, for custom
+ * analyses.
+ */
 export const writeScoreCounts = async (
   deps: PeopleDeps,
   declaration: ModelDeclaration,
@@ -40,7 +43,8 @@ export const writeScoreCounts = async (
   const table =
     (await findTable(deps.lake, tableName)) ?? (await createTable(deps.lake, tableName, definition));
   const { name, area } = declaration;
-  // Who has no value is in a group too: `concat` leaves NULL out, where `||` would count them with all once more.
+  // Applicants without a value form their own group. `concat` skips NULL; `||` would yield NULL and count
+  // them twice in the total.
   const counts = [
     'NULL::VARCHAR',
     ...groupsOf(declaration).map((group) => `concat(${quoteText(`${group}=`)}, ${quoteName(group)})`),
@@ -55,7 +59,7 @@ export const writeScoreCounts = async (
   return writeDataFiles(deps, table, `(${counts.join(' UNION ALL ')})`);
 };
 
-/** Puts them in the place of the model's last ones. */
+/** Returns the lake change that replaces the model's previous counts with these files. */
 export const replaceScoreCounts = ({ name }: ModelDeclaration, files: readonly DataFile[]): Change => ({
   table: tableName,
   replacePartitions: [[name]],

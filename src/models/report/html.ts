@@ -15,7 +15,7 @@ const render = (content: Content): string => {
   return String(content).replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 };
 
-/** A template whose values are escaped. */
+/** A tagged template that escapes its values for HTML. */
 export const html = (parts: TemplateStringsArray, ...values: Content[]): Html =>
   new Html(parts.map((part, at) => part + render(values[at])).join(''));
 

@@ -12,7 +12,7 @@ export type Plot = {
   readonly title: string;
   readonly x: Axis;
   readonly y: Axis;
-  /** `reference` is drawn dashed. */
+  /** The lines to draw. The `reference` style is dashed. */
   readonly series: readonly {
     readonly name: string;
     readonly points: readonly Point[];
@@ -23,7 +23,7 @@ export type Plot = {
 const [width, height] = [420, 280];
 const margin = { left: 58, right: 26, top: 12, bottom: 44 };
 
-/** Round ticks from zero that cover the values. */
+/** Returns evenly spaced round axis ticks, from zero to the largest value. */
 const ticksFor = (values: readonly number[]): number[] => {
   const max = Math.max(1e-3, ...values);
   const power = 10 ** Math.floor(Math.log10(max / 5));

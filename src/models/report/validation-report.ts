@@ -33,7 +33,7 @@ svg text{font-size:11px;fill:var(--soft)}.grid{stroke:var(--line)}polyline{fill:
 .legend{margin:0;font-size:.85rem}.legend span{margin-right:1rem}.legend span::before{content:"— "}.bar{width:7rem;height:.7rem;fill:currentColor}.bar rect{fill:currentColor}
 @media print{h2,h3{break-after:avoid}tr{break-inside:avoid}}`;
 
-/** The report loads nothing and runs nothing. */
+/** The report's Content Security Policy, which allows only its own inline stylesheet. */
 export const reportPolicy = `default-src 'none'; style-src 'sha256-${hash('sha256', style, 'base64')}'`;
 
 const exclusions: Record<Exclusion, string> = {

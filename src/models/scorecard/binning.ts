@@ -1,11 +1,14 @@
 import { atLeastHalf, type Band } from './counts.ts';
 
-/** Of the share of bad people, from the first bin to the last. `monotone`: rising or falling, whichever tells more. */
+/**
+ * The required direction of the default rate from the first bin to the last. `monotone` picks rising or
+ * falling, whichever has the higher information value.
+ */
 export type Trend = 'rising' | 'falling' | 'monotone' | 'any';
 
 export type BinningRules = {
   readonly trend?: Trend | undefined;
-  /** Of all people, in each bin at least. */
+  /** The minimum share of all applicants in each bin. */
   readonly minShare?: number;
   readonly maxBins?: number;
   /** Subtracted from the information value for each bin, so that a split must gain more than noise would. */
@@ -13,13 +16,16 @@ export type BinningRules = {
 };
 
 export type Binning = {
-  /** The first band of each bin. */
+  /** The index of each bin's first band. */
   readonly starts: readonly number[];
-  /** Their information value, less the penalties. */
+  /** The total information value of the bins, minus the penalties. */
   readonly value: number;
 };
 
-/** What each bin `from`..`to` (exclusive) would be; NaN: too few people for a bin. */
+/**
+ * The information value and default rate of every possible bin `from`..`to` (exclusive). The value is NaN if
+ * the bin is too small.
+ */
 type Candidates = { readonly value: Float64Array; readonly rate: Float64Array };
 
 const candidatesOf = (bands: readonly Band[], total: Band, minShare: number, penalty: number): Candidates => {
@@ -46,9 +52,9 @@ const inOrder = (trend: Trend, before: number, after: number): boolean =>
   trend === 'any' || (trend === 'rising' ? after > before : after < before);
 
 /**
- * Joins neighbouring bands to the bins with the greatest information value of all that obey the rules: exact, by dynamic
- * programming over (last bin, number of bins). `total`: everybody, also those without a value, who are in no band.
- * Where no bin is large enough there is one of all bands.
+ * Merges adjacent bands into the bins with the highest information value that satisfy the rules. The search
+ * is exact, by dynamic programming over (last bin, number of bins). `total` includes applicants without a
+ * value, who are in no band. If no bin is large enough, all bands form a single bin.
  */
 export const bestBins = (bands: readonly Band[], total: Band, rules: BinningRules = {}): Binning => {
   const { trend = 'monotone', minShare = 0.03, maxBins = 12, penalty = 0 } = rules;
@@ -60,7 +66,8 @@ export const bestBins = (bands: readonly Band[], total: Band, rules: BinningRule
   const last = bands.length;
   const size = last + 1;
   const { value, rate } = candidatesOf(bands, total, minShare, penalty);
-  // best[k][from, to]: the greatest value of k + 1 bins, the last of which is from..to; before[k]: where the one before it starts.
+  // best[k][from, to] is the highest value of k + 1 bins that end with the bin from..to. before[k] holds the
+  // start of the preceding bin.
   const best = [value.map((each, at) => (at < size ? each : Number.NaN))];
   const before = [new Int32Array(size * size)];
   for (let k = 1; k < maxBins; k++) {

@@ -1,18 +1,21 @@
 import type { Band } from './counts.ts';
 import { fitLogistic } from './logistic.ts';
 
-/** The log-odds of being bad are `intercept + slope * score`; the slope is below zero. `people`: who said so. */
+/**
+ * Maps a score to the log-odds of default: `intercept + slope * score`, with a negative slope. `people` is
+ * the sample size.
+ */
 export type Calibration = { readonly intercept: number; readonly slope: number; readonly people: number };
 
-/** Near the scores that there are, so that the regression's numbers are neither large nor small. */
+/** Scores are centred and scaled by these typical values, to keep the regression numerically stable. */
 const centre = 600;
 const unit = 20;
 
 /**
- * What a score means, by people whom the card did not learn from: logistic, because steps that follow each score would
- * follow chance as well, and promise more than the card holds. Expected and seen bad people are as many.
- * `scores`: people by score, with their weights; `people`: how many were seen.
- * @returns undefined where the score says nothing of these people, or they are all good or all bad
+ * Fits the mapping from score to probability of default on out-of-sample applicants. It is logistic, because
+ * a step function per score would overfit. The predicted number of defaults equals the observed one. `scores`
+ * holds weighted counts by score, and `people` is the unweighted sample size.
+ * @returns undefined if the score does not predict default, or the applicants are all good or all bad
  */
 export const calibrate = (
   scores: readonly (Band & { readonly score: number })[],
@@ -27,7 +30,7 @@ export const calibrate = (
   return slope < 0 ? { intercept: intercept - slope * centre, slope, people } : undefined;
 };
 
-/** The chance of being bad that a score stands for. */
+/** Returns the probability of default for a score. */
 export const probabilityOf = ({ intercept, slope }: Calibration, score: number): number =>
   1 / (1 + Math.exp(-intercept - slope * score));
 

@@ -7,10 +7,13 @@ import type { Bin, BinRange, Characteristic } from './scorecard.ts';
 /** A variable in its final bins, before the regression gives it a weight and points. */
 export type BinnedCharacteristic = Omit<Characteristic, 'weight'>;
 
-/** `people`: the effective sample size. */
+/** The binning context. `people` is the effective sample size. */
 type Context = { readonly people: Band; readonly algorithm: Algorithm };
 
-/** A bin's rate is too uncertain below this many people. A tiny sample settles for 5 % of itself. */
+/**
+ * The minimum number of applicants for a bin's default rate to be reliable. In a tiny sample, 5 % of it is
+ * enough.
+ */
 const minPeople = 30;
 const minShare = 0.005;
 
@@ -24,12 +27,13 @@ const rulesOf = ({ bands }: FineBands, total: Band, { people, algorithm }: Conte
   algorithm === 1
     ? {}
     : {
-        // Relative to those with a value, or a sparse variable would have room for one bin only.
+        // The share is of the applicants who have a value; otherwise a sparse variable could fill only one
+        // bin.
         minShare: Math.max(
           Math.min(minPeople / peopleOf(people), 0.05),
           (minShare * peopleOf(totalOf(bands))) / peopleOf(total),
         ),
-        // What a split gains by chance, on average.
+        // The penalty is the average information value that a split gains by chance.
         penalty: expectedDivergence(2, people.good, people.bad),
       };
 
@@ -71,8 +75,8 @@ export const coarseBins = (
 };
 
 /**
- * Sorting many categories by default rate and merging neighbours makes noise look like a few strong bins. So the test
- * (Pearson's chi-square) is on the categories before they were merged.
+ * Whether a categorical variable is noise, by Pearson's chi-square test on the unmerged categories. Sorting
+ * many categories by default rate and merging them would make noise look like a few strong bins.
  */
 const areCategoriesNoise = ({ bands, missing }: FineBands, people: Band): boolean => {
   const all = [...bands, missing].filter((band) => peopleOf(band) > 0);
@@ -93,7 +97,8 @@ export const exclusionOf = (
   fine: FineBands,
   { people, algorithm }: Context,
 ): 'empty' | 'constant' | 'noise' | null => {
-  // Twice what chance gives: a fixed limit such as 0.02 would drop useful variables from large samples.
+  // The threshold is twice the information value expected by chance. A fixed one, such as 0.02, would drop
+  // useful variables from large samples.
   const isNoise = (count: number): boolean => value < 2 * expectedDivergence(count, people.good, people.bad);
   if (algorithm === 1) return fine.bands.length < 2 ? 'constant' : isNoise(bins.length) ? 'noise' : null;
   if (peopleOf(totalOf([...fine.bands, ...fine.special])) === 0) return 'empty';

@@ -1,8 +1,8 @@
 import { type Band, byScore, type ScoredBand, sum, totalOf } from './counts.ts';
 
 /**
- * People with the same two scores and the same outcome: how much they weigh, and the sum of the squares of their weights.
- * Where nobody was weighed both are their number.
+ * A group of applicants with the same two scores and outcome, with the sum of their weights and of their
+ * squared weights. In an unweighted sample, both sums equal the count.
  */
 export type Cell = {
   readonly scores: readonly [number, number];
@@ -14,12 +14,12 @@ export type Cell = {
 export type Comparison = {
   /** AUC of each of the two scores. */
   readonly auc: readonly [number, number];
-  /** Of the second less the first, with its standard error. */
+  /** The second AUC minus the first. `error` is its standard error. */
   readonly difference: number;
   readonly error: number;
 };
 
-/** People by one of their two scores. */
+/** Aggregates cells into bands by one of their two scores. */
 export const bandsOfCells = (cells: readonly Cell[], which: 0 | 1): ScoredBand[] =>
   byScore(
     cells.map(({ scores, isBad, weight }) => ({
@@ -29,7 +29,10 @@ export const bandsOfCells = (cells: readonly Cell[], which: 0 | 1): ScoredBand[]
     })),
   );
 
-/** For each cell: the share of the other side that the score puts on the right side of it; equal scores count half. */
+/**
+ * Returns each cell's placement value: the share of the opposite class that the score ranks correctly against
+ * it. Ties count half.
+ */
 const placements = (cells: readonly Cell[], which: 0 | 1): number[] => {
   const bands = bandsOfCells(cells, which);
   const total = totalOf(bands);
@@ -47,9 +50,9 @@ const placements = (cells: readonly Cell[], which: 0 | 1): number[] => {
 };
 
 /**
- * Compares how two scores rank the same people: the test of E. DeLong et al. (1988), which knows that both were measured
- * on the same ones, with weights. A constant second score gives the standard error of the first one's AUC.
- * @returns undefined where there are no good or no bad people
+ * Compares the AUCs of two scores on the same applicants, with a weighted version of the paired test of E.
+ * DeLong et al. (1988). With a constant second score, it gives the standard error of the first AUC.
+ * @returns undefined if there are no good or no bad applicants
  */
 export const compareScores = (cells: readonly Cell[]): Comparison | undefined => {
   const [first, second] = [placements(cells, 0), placements(cells, 1)];

@@ -1,8 +1,9 @@
-// Every figure of a credit model is a function of counts by band: SQL counts, the arithmetic is here.
+// Every credit model metric is a function of counts per band. SQL does the counting, and this file the
+// arithmetic.
 
 /**
- * People of one band of the score, or of one bin of a variable. Whole numbers where people were seen; fractions where
- * they are expected.
+ * The numbers of good and bad applicants in a score band or a variable's bin. Observed counts are integers;
+ * expected ones may be fractional.
  */
 export type Band = { readonly good: number; readonly bad: number };
 
@@ -17,23 +18,27 @@ export const peopleOf = ({ good, bad }: Band): number => good + bad;
 
 export type ScoredBand = Band & { readonly score: number };
 
-/** Joins people of one score. Riskiest first. */
+/** Sums the counts per score, lowest (riskiest) score first. */
 export const byScore = (people: readonly ScoredBand[]): ScoredBand[] =>
   [...Map.groupBy(people, ({ score }) => score)]
     .map(([score, some]) => ({ score, ...totalOf(some) }))
     .sort((one, next) => one.score - next.score);
 
-/** Nobody was seen: half a person. Keeps logarithms finite, and leaves the other bands as they are. */
+/** Replaces a zero count with 0.5, which keeps logarithms finite without affecting other bands. */
 export const atLeastHalf = (count: number): number => (count > 0 ? count : 0.5);
 
-/** Weight of evidence of one band: ln(its share of the good / its share of the bad). Positive: safer than all. */
+/**
+ * Returns a band's weight of evidence: ln(its share of the good / its share of the bad). Positive means safer
+ * than average.
+ */
 export const woe = ({ good, bad }: Band, total: Band): number =>
   Math.log(atLeastHalf(good) / total.good / (atLeastHalf(bad) / total.bad));
 
 /**
- * How far two distributions over the same bands are apart: the sum of (a - b) ln(a / b) of their shares. Of good and bad
- * people it is the information value, of then and now the population stability index (PSI).
- * @returns undefined where one of them has nobody
+ * Returns the divergence of two distributions over the same bands: the sum of (a - b) ln(a / b) over their
+ * shares. Between good and bad applicants it is the information value; between two periods, the population
+ * stability index (PSI).
+ * @returns undefined if either distribution is empty
  */
 export const divergence = (some: readonly number[], others: readonly number[]): number | undefined => {
   const [a, b] = [sum(some), sum(others)];
@@ -61,13 +66,14 @@ const chiSquare99 = (freedom: number): number => {
   return freedom * (1 - spread + 2.326348 * Math.sqrt(spread)) ** 3;
 };
 
-/** The PSI that nothing but chance exceeds in one of a hundred looks. */
+/** Returns the PSI that chance alone exceeds in 1 % of samples. */
 export const divergenceLimit = (bands: number, a: number, b: number): number =>
   bands < 2 ? 0 : chiSquare99(bands - 1) * (1 / a + 1 / b);
 
 /**
- * Chance that a bad one stands before a good one; those of one band count half. Bands go from the riskiest on.
- * @returns undefined where one of the two is missing
+ * Returns the AUC: the probability that a bad applicant is ranked riskier than a good one, with ties counting
+ * half. Bands must be sorted riskiest first.
+ * @returns undefined if there are no good or no bad applicants
  */
 export const auc = (bands: readonly Band[]): number | undefined => {
   let [bads, goods, pairs] = [0, 0, 0];
@@ -79,7 +85,10 @@ export const auc = (bands: readonly Band[]): number | undefined => {
   return bads > 0 && goods > 0 ? pairs / bads / goods : undefined;
 };
 
-/** Greatest distance of the cumulated shares of bad and good, at the ends of bands only. */
+/**
+ * Returns the Kolmogorov-Smirnov statistic: the largest gap between the cumulative shares of bad and good
+ * applicants, measured at band edges.
+ */
 export const ks = (bands: readonly Band[]): number | undefined => {
   const total = totalOf(bands);
   if (total.good === 0 || total.bad === 0) return undefined;

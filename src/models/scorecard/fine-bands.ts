@@ -7,13 +7,15 @@ import { doubleSql, valueSql } from './score-sql.ts';
 import type { BinRange, Characteristic, VariableKind } from './scorecard.ts';
 import { fold } from './spelling.ts';
 
-/** People to learn from: a relation with a true or false column `_mau`, and `_peso`, how many people a row stands for. */
+/**
+ * A training sample: a SQL relation with the boolean column `_mau` (defaulted) and the row weight `_peso`.
+ */
 export type Sample = { readonly connection: DuckDBConnection; readonly relation: string };
 
-/** The smallest bands that people are counted in, in the order in which neighbours may be joined. */
+/** A variable's finest bands, ordered so that adjacent ones can be merged into bins. */
 export type FineBands = {
   readonly bands: readonly (Band & { readonly range: BinRange })[];
-  /** People with a special code, who are in no band. */
+  /** The counts of each special code. These applicants are in no band. */
   readonly special: readonly (Band & { readonly special: number })[];
   readonly missing: Band;
   readonly reading?: Pick<Characteristic, 'rare' | 'spellings'>;
@@ -30,12 +32,15 @@ export type BinnedVariable = {
 
 const percentiles = Array.from({ length: 49 }, (_, at) => (at + 1) / 50);
 
-/** Also cuts the tails, where a rare flag or a few extreme values can be the strongest signal. */
+/**
+ * Percentiles with extra cuts in the tails, where a rare flag or a few extreme values can be the strongest
+ * signal.
+ */
 const percentilesWithTails = [0, 0.005, 0.01, ...percentiles, 0.99, 0.995];
 
 const bandOf = ({ good, bad }: Band, range: BinRange) => ({ good, bad, range });
 
-/** `rows`: people who were seen, whatever they weigh. */
+/** Weighted counts of good and bad applicants. `rows` is the unweighted count. */
 type Counted = { good: number; bad: number; rows: number };
 type Counts = {
   readonly of: (key: string) => Readonly<Counted>;
@@ -46,8 +51,8 @@ type Counts = {
 type HistogramRow = { peso: unknown; mau: unknown; faltam: unknown; chaves: unknown; pessoas: unknown };
 
 /**
- * People by the bands of a histogram of `valor`. One for each weight, because a histogram counts rows: there are as many
- * weights as there were odds of exploring, which is few.
+ * Counts applicants by the bands of a histogram of `valor`. A histogram counts rows, so there is one per
+ * weight. That is cheap, because there are only as many weights as exploration rates.
  */
 const countBy = async (
   { connection, relation }: Sample,
@@ -79,8 +84,8 @@ const countBy = async (
 };
 
 /**
- * An undeclared code such as 9999 or -999: the highest or lowest value, if many people share it and it lies further from
- * its neighbour than all other values spread.
+ * Detects undeclared special codes such as 9999 or -999: a minimum or maximum that many applicants share, and
+ * whose distance from the next value exceeds the range of all other values.
  */
 const detectCodes = async ({ connection, relation }: Sample, value: string): Promise<number[]> => {
   const [row] = await allRows(
@@ -99,7 +104,10 @@ const detectCodes = async ({ connection, relation }: Sample, value: string): Pro
   ];
 };
 
-/** Exact quantiles, because approximate ones differ between runs. A frequent value, such as zero, gets its own band. */
+/**
+ * Returns band edges at exact quantiles, because approximate ones differ between runs. A frequent value, such
+ * as zero, gets its own band.
+ */
 const quantileEdges = async (
   { connection, relation }: Sample,
   value: string,
@@ -144,7 +152,8 @@ const bandsOfNumbers = async (
     variable.bins?.map(Number) ??
     (await quantileEdges(ordinary, value, algorithm > 1 ? percentilesWithTails : percentiles));
   const bounds = edges.length === 0 ? [doubleSql(0)] : edges.map(doubleSql);
-  // Its bands come in the order of the edges, so none has to be found again by the text of a number.
+  // The histogram lists its bands in edge order, so they are keyed by position rather than by a formatted
+  // number.
   const histogram = `histogram(valor, [${bounds.join(', ')}])`;
   const { of, keys, missing } = await countBy(ordinary, value, { histogram, keyOf: (_, at) => String(at) });
   const counted = (at: number): Band =>
@@ -156,13 +165,19 @@ const bandsOfNumbers = async (
   };
 };
 
-/** Sorted by a rate that a handful of people made, rare categories would only repeat their luck: they are one band. */
+/**
+ * Categories with fewer applicants than this are pooled into one band, because their own default rates are
+ * mostly noise.
+ */
 const rarePeople = 50;
 
 /** A version lists at most this many rare categories, the most frequent ones. The others count as unknown. */
 const maxRare = 10_000;
 
-/** Manual groups, each with the spellings of its categories that no group names. */
+/**
+ * Extends each manual group with the variant spellings of its categories, unless another group already lists
+ * them.
+ */
 const withVariants = (groups: string[][], variants: ReadonlyMap<string, string[]>): string[][] => {
   const taken = new Set(groups.flat());
   return groups.map((values) => {
@@ -202,7 +217,7 @@ const bandsOfCategories = async (
     spellings: blank.map((text) => [text, null] as const),
   };
   return {
-    // Riskiest first; equal ones stay in the order of their names, so that the order of rows plays no part.
+    // Sort riskiest first. Ties stay in name order, so that the result does not depend on the row order.
     bands: bins ? bands : bands.sort((one, next) => rate(next) - rate(one)),
     special: [],
     missing: totalOf([missing, ...blank.map(of)]),

@@ -32,8 +32,8 @@ export type FittedScorecard = {
 const maxCorrelations = 30;
 
 /**
- * People as far as chance is concerned: somebody who stands for fifty others tells no more than one does (L. Kish's
- * effective sample size).
+ * Returns L. Kish's effective sample size of each class. A heavily weighted row carries no more information
+ * than any other row.
  */
 const effectivePeople = async ({ connection, relation }: Sample): Promise<Band> => {
   const rows = await allRows(
@@ -45,8 +45,8 @@ const effectivePeople = async ({ connection, relation }: Sample): Promise<Band> 
 };
 
 /**
- * How many good and bad people fall into the same bins everywhere: whole counts in a fixed order, whatever the threads
- * did. That is why a card is the same to the byte.
+ * Counts good and bad applicants per combination of bins. The counts are integers in a fixed order, so the
+ * scorecard is byte-identical on any number of threads.
  */
 const groupByBins = async (
   { connection, relation }: Sample,
@@ -58,7 +58,7 @@ const groupByBins = async (
     `SELECT ${keys}, coalesce(sum(peso) FILTER (NOT mau), 0)::BIGINT AS bons, coalesce(sum(peso) FILTER (mau), 0)::BIGINT AS maus
      FROM (SELECT ${codes}, _mau AS mau, _peso AS peso FROM ${relation}) GROUP BY ${keys} ORDER BY ${keys}`,
   );
-  // Columns, not rows: there may be as many groups as people.
+  // Read by column, because there may be as many groups as applicants.
   const columns = result.getColumnsJS().map((values) => Float64Array.from(values, Number));
   const [good, bad] = columns.splice(chosen.length) as [Float64Array, Float64Array];
   return {
@@ -127,7 +127,8 @@ const combine = (
   let start: readonly number[] | undefined;
   for (;;) {
     const { intercept, weights, errors } = fitLogistic(rows, start);
-    // Weight of evidence points to the good. A weight above zero says the contrary of what the variable says alone.
+    // Weight of evidence is positive for safe bins, so weights should be negative. A positive one contradicts
+    // the variable's effect on its own.
     const certainty = weights.map((weight, at) => -weight / (errors[at] as number));
     const worst = certainty.indexOf(Math.min(...certainty));
     if (kept.length > 1 && (certainty[worst] as number) <= 0) {

@@ -1,27 +1,32 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 
-/** Of the log-odds of being bad. `errors`: standard errors of the weights. */
+/** A fitted regression of the log-odds of default. `errors` holds the standard errors of the weights. */
 export type Fit = {
   readonly intercept: number;
   readonly weights: readonly number[];
   readonly errors: readonly number[];
 };
 
-/** Rows that say how many good and bad people have these values. `columns[j][i]` is variable j of row i. */
+/**
+ * Grouped observations: the numbers of good and bad applicants per combination of values. `columns[j][i]` is
+ * variable j of row i.
+ */
 export type GroupedRows = {
   readonly columns: readonly Float64Array[];
   readonly good: Float64Array;
   readonly bad: Float64Array;
 };
 
-/** Nearly pure bins would get weights without end; a hundredth of a person's worth of doubt keeps them in place. */
+/** A small ridge penalty, without which the weights of nearly pure bins would grow without bound. */
 const ridge = 0.01;
 const tolerance = 1e-8;
 const maxRounds = 100;
 
 type Slope = { loss: number; gradient: Float64Array; hessian: Float64Array[] };
 
-/** Loss, gradient and curvature (its lower half) at these weights; `weights[0]` is the intercept. */
+/**
+ * Computes the loss, gradient and Hessian (lower triangle) at these weights. `weights[0]` is the intercept.
+ */
 const slopeAt = ({ columns, good, bad }: GroupedRows, weights: Float64Array): Slope => {
   const width = weights.length;
   const gradient = new Float64Array(width);
@@ -58,10 +63,9 @@ const slopeAt = ({ columns, good, bad }: GroupedRows, weights: Float64Array): Sl
 };
 
 /**
- * Logistic regression by Newton's method on grouped rows. One thread and one order of adding: the same rows in the same
- * order give the same bits.
- * `start`: weights near those that are looked for, with the intercept first.
- * @throws ExpectedError it does not settle, or variables follow from one another
+ * Fits a logistic regression to grouped rows by Newton's method. It sums in a fixed order on one thread, so
+ * the same rows in the same order give identical bits. `start` holds initial weights, intercept first.
+ * @throws ExpectedError if the fit does not converge or the variables are collinear
  */
 export const fitLogistic = (rows: GroupedRows, start?: readonly number[]): Fit => {
   const width = rows.columns.length + 1;
@@ -72,7 +76,7 @@ export const fitLogistic = (rows: GroupedRows, start?: readonly number[]): Fit =
   let least = Number.POSITIVE_INFINITY;
   for (let round = 1; round <= maxRounds; round++) {
     const { loss, gradient, hessian } = slopeAt(rows, weights);
-    // A whole step can go too far where some bins are nearly pure: go half of it.
+    // If the step overshot, as it can with nearly pure bins, halve it.
     if (loss > least + 1e-9 * Math.abs(least)) {
       for (let j = 0; j < width; j++) weights[j] = ((weights[j] as number) + (before[j] as number)) / 2;
       continue;
@@ -101,7 +105,7 @@ export const fitLogistic = (rows: GroupedRows, start?: readonly number[]): Fit =
 const cell = (matrix: readonly Float64Array[], i: number, j: number): number =>
   (matrix[i] as Float64Array)[j] as number;
 
-/** Inverse of a symmetric positive matrix that is given by its lower half (Cholesky). */
+/** Inverts a symmetric positive definite matrix, given as its lower triangle, by Cholesky decomposition. */
 const invert = (lower: readonly Float64Array[]): Float64Array[] => {
   const n = lower.length;
   const root = Array.from({ length: n }, () => new Float64Array(n));

@@ -10,7 +10,10 @@ import { pointsOfOdds } from './scorecard.ts';
 
 const run = promisify(execFile);
 
-/** Learns a logistic regression of numbers and text, and boosted trees of numbers that may be missing. */
+/**
+ * A Python program that trains a logistic regression on numbers and text, and boosted trees on numbers with
+ * missing values.
+ */
 const program = `
 import json, sys, numpy as np
 from sklearn.compose import ColumnTransformer
@@ -72,7 +75,7 @@ const furthest = (found: readonly number[], chances: readonly number[]): number 
 
 test('a pipeline with an input for each column gives the scores that scikit-learn gives', async () => {
   const score = await open('mixed', [late, used, { variable: 'sector', kind: 'category' }]);
-  // Singles and doubles may part by a hair, which a whole point can show.
+  // Rounding differences between float32 and float64 can shift a score by one point.
   expect(furthest(await score(learned.people), learned.mixed)).toBeLessThanOrEqual(1);
 });
 

@@ -1,22 +1,22 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type Person, pointsOfOdds, type Scored, type VariableKind } from './scorecard.ts';
 
-/** A model that others learned. */
+/** An externally trained model in ONNX format. */
 export type OnnxModel = {
   /** The file in Base64. */
   readonly file: string;
-  /** What it reads, in its order. */
+  /** The input variables, in the model's order. */
   readonly inputs: readonly { readonly variable: string; readonly kind: VariableKind }[];
-  /** What people usually have. */
+  /** A typical value of each variable: the median of a number, or the most frequent category. */
   readonly usual: Person;
-  /** Nobody who applied after this day was learned from. */
+  /** The last application day in the model's training data. */
   readonly learnedUntil: string;
 };
 
 type Tensor = { readonly data: ArrayLike<unknown>; readonly dims: readonly number[] };
 type Described = { readonly name: string; readonly isTensor: boolean; readonly type?: string };
 
-/** What is used of `onnxruntime-node`, whose own types are there only where it is installed. */
+/** The subset of `onnxruntime-node` that is used. It is declared here because the package is optional. */
 export type OnnxRuntime = {
   readonly Tensor: new (
     type: string,
@@ -35,12 +35,15 @@ export type OnnxRuntime = {
   };
 };
 
-/** Scores of several people, as whole points on the scale of scorecards. */
+/** Scores a batch of applicants, in whole points on the scorecard scale. */
 export type ScorePeople = (people: readonly Person[]) => Promise<number[]>;
 
 const packageName = 'onnxruntime-node';
 
-/** @throws ExpectedError it is not installed */
+/**
+ * Loads the optional ONNX runtime.
+ * @throws ExpectedError if it is not installed
+ */
 const loadRuntime = async (): Promise<OnnxRuntime> => {
   try {
     return (await import(packageName)) as OnnxRuntime;
@@ -54,20 +57,23 @@ const loadRuntime = async (): Promise<OnnxRuntime> => {
   }
 };
 
-/** The names of a model's inputs, in its order. @throws ExpectedError the runtime is not installed */
+/**
+ * Returns the names of a model's inputs, in order.
+ * @throws ExpectedError if the runtime is not installed
+ */
 export const onnxInputNames = async (file: string): Promise<string[]> => {
   const { InferenceSession } = await loadRuntime();
   const { inputMetadata } = await InferenceSession.create(Buffer.from(file, 'base64'), {});
   return inputMetadata.map(({ name }) => name);
 };
 
-/** NaN where nothing is known, as libraries of trees have it. */
+/** Converts a missing value to NaN, as tree libraries expect. */
 const numberOf = (value: Person[string]): number =>
   value === null || value === undefined ? Number.NaN : Number(value);
 const textOf = (value: Person[string]): string =>
   value === null || value === undefined ? '' : String(value);
 
-/** Beyond it a chance is a certainty, which has no odds. */
+/** Probabilities are clamped this far from 0 and 1, where the log-odds would be infinite. */
 const surest = 1e-6;
 
 const pointsOfChance = (chance: number): number => {
@@ -76,16 +82,16 @@ const pointsOfChance = (chance: number): number => {
 };
 
 /**
- * Opens a model: one tensor with all variables, or one for each. It answers the chance of being bad, as a number or as
- * the last of two.
- * @throws ExpectedError the runtime is not installed, or the model has other inputs or outputs
+ * Opens an ONNX model. Its input is one tensor with all variables, or one tensor per variable. Its output is
+ * the probability of default, alone or as the second of two class probabilities.
+ * @throws ExpectedError if the runtime is not installed, or the model has other inputs or outputs
  */
 export const openOnnx = async (
   { file, inputs }: Pick<OnnxModel, 'file' | 'inputs'>,
   runtime?: OnnxRuntime,
 ): Promise<ScorePeople> => {
   const { InferenceSession, Tensor } = runtime ?? (await loadRuntime());
-  // One thread: in which order numbers are added changes them.
+  // Use one thread, because floating-point sums depend on the order of addition.
   const session = await InferenceSession.create(Buffer.from(file, 'base64'), {
     intraOpNumThreads: 1,
     interOpNumThreads: 1,
@@ -137,7 +143,7 @@ export const openOnnx = async (
   };
 };
 
-/** A process opens a model once, for as long as it knows the version. */
+/** The opened models, cached for as long as their version stays in memory. */
 const opened = new WeakMap<OnnxModel, Promise<ScorePeople>>();
 
 export const scorePeopleBy = (model: OnnxModel): Promise<ScorePeople> => {
@@ -148,8 +154,8 @@ export const scorePeopleBy = (model: OnnxModel): Promise<ScorePeople> => {
 };
 
 /**
- * One person's score. It has no parts of its own, so each variable is told by what the usual value in its place would
- * change; they don't add up to the score.
+ * Scores one applicant. The model has no additive points, so each variable's contribution is the score
+ * difference from replacing it with its typical value. The contributions do not sum to the score.
  */
 export const scoreByOnnx = async (model: OnnxModel, person: Person): Promise<Scored> => {
   const changed = model.inputs.map(({ variable }) => ({ ...person, [variable]: model.usual[variable] }));

@@ -7,12 +7,15 @@ import {
   type VariableKind,
 } from './scorecard.ts';
 
-/** A double of SQL with exactly these bits: the shortest text that JavaScript writes is read back as the same number. */
+/**
+ * Returns a SQL double with exactly this value. JavaScript's shortest decimal form parses back to the same
+ * bits.
+ */
 export const doubleSql = (value: number): string => `CAST(${quoteText(String(value))} AS DOUBLE)`;
 
 /**
- * A column as the card reads it: numbers as doubles, NaN and the infinities as missing, categories as text. 1 and "1"
- * are one category.
+ * Returns SQL that reads a column as the scorecard does: numbers as doubles, with NaN and infinities as
+ * missing, and categories as text, so that 1 and "1" are the same.
  */
 export const valueSql = (column: string, kind: VariableKind): string => {
   const name = quoteName(column);
@@ -23,7 +26,10 @@ export const valueSql = (column: string, kind: VariableKind): string => {
 
 type Binned = Pick<Characteristic, 'variable' | 'kind' | 'bins' | 'rare' | 'spellings'>;
 
-/** What an expression yields: by the number of the bin, and for a category that no bin names or that is unknown. */
+/**
+ * The values that a lookup expression returns: for each bin index, for a rare category, and for an unknown
+ * one.
+ */
 type Results = { readonly bin: (at: number) => number; readonly rare: number; readonly unknown: number };
 
 const numberSql = ({ variable, bins }: Binned, { bin: give }: Results): string => {
@@ -39,7 +45,10 @@ const numberSql = ({ variable, bins }: Binned, { bin: give }: Results): string =
   return `CASE WHEN ${value} IS NULL OR NOT isfinite(${value}) THEN ${give(bins.length - 1)} ${[...codes, ...ranges].join(' ')} END`;
 };
 
-/** A cast to an enum is a hash lookup. DuckDB would plan each long `IN` list as a join, and run out of memory. */
+/**
+ * Builds the lookup of a category. It casts to an enum, which is a hash lookup; DuckDB would plan each long
+ * `IN` list as a join and run out of memory.
+ */
 const categorySql = ({ variable, bins, rare = [], spellings = [] }: Binned, results: Results): string => {
   const missing = results.bin(bins.length - 1);
   const byText = new Map(rare.map((text) => [text, results.rare]));
@@ -63,7 +72,10 @@ const lookupSql = (characteristic: Binned, results: Results): string =>
 const rareBin = ({ bins }: Binned): number =>
   bins.findIndex((bin) => 'values' in bin && bin.values.includes(null));
 
-/** The number of the bin as SQL; -1: a category that training did not have. The same as `binOf`. */
+/**
+ * Returns SQL for a value's bin index, or -1 for an unseen category if there is no bin of rare ones. The SQL
+ * equivalent of `binOf`.
+ */
 export const binSql = (characteristic: Binned): string => {
   const rare = rareBin(characteristic);
   return lookupSql({ ...characteristic, rare: [] }, { bin: (at) => at, rare, unknown: rare });

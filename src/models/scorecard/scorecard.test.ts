@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => session.close());
 
-/** Learns from people with a variable `x` and whether they were `bad`. */
+/** Fits a scorecard to a query with a variable `x` and a boolean outcome `bad`. */
 const learned = async (people: string, kind: VariableKind) => {
   await session.connection.run(
     `CREATE OR REPLACE TABLE t AS SELECT x, bad AS _mau, 1 AS _peso FROM (${people})`,

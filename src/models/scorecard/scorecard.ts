@@ -3,9 +3,11 @@ import type { Band } from './counts.ts';
 export type VariableKind = 'number' | 'category';
 
 /**
- * `upTo`: numbers up to and including it that are in no bin before; null: all greater ones. `values`: categories; null
- * among them: every category that is not named, because it was rare or absent in training. `special`: a number that is a
- * code, and belongs to no `upTo` bin. `missing`: people without a value, always the last bin.
+ * The values that a bin covers.
+ * - `upTo`: numbers up to and including it that no earlier bin covers; null means no upper limit.
+ * - `values`: categories; null stands for every category that was rare or absent in training.
+ * - `special`: a numeric code, which belongs to no `upTo` bin.
+ * - `missing`: no value; always the last bin.
  */
 export type BinRange =
   | { readonly upTo: number | null }
@@ -13,7 +15,7 @@ export type BinRange =
   | { readonly special: number }
   | { readonly missing: true };
 
-/** People who made it, weight of evidence, and points above or below the average person's. */
+/** A bin with its training counts, weight of evidence, and points relative to the average applicant. */
 export type Bin = Band & BinRange & { readonly woe: number; readonly points: number };
 
 /** What happens to a value that training did not see: a person decides, or it scores as the worst bin or the average. */
@@ -22,42 +24,51 @@ export type UnknownPolicy = 'refer' | 'worst' | 'average';
 export type Characteristic = {
   readonly variable: string;
   readonly kind: VariableKind;
-  /** Of the weight of evidence, in log-odds of being bad: below zero. */
+  /** The regression coefficient of the weight of evidence, in log-odds of default. It is negative. */
   readonly weight: number;
   /** Information value. */
   readonly value: number;
   readonly bins: readonly Bin[];
-  /** Absent before algorithm 3: an unknown category then scores as the rare ones do, or else as the average. */
+  /**
+   * The policy for unknown values. Absent before algorithm 3, where an unknown category scores as the rare
+   * ones do, or else as the average.
+   */
   readonly unknown?: UnknownPolicy;
   /** The categories of the training data that no bin names. Absent before algorithm 3. */
   readonly rare?: readonly string[];
-  /** For SQL, which compares exactly: other texts with the category that each stands for; null for a missing value. */
+  /**
+   * Variant spellings, each with its category (null means missing). SQL needs them because it compares text
+   * exactly.
+   */
   readonly spellings?: readonly (readonly [text: string, category: string | null])[];
 };
 
-/** A score is `base` and the points of one bin of each characteristic: a whole number, higher for safer people. */
+/**
+ * A scorecard. The score is `base` plus the points of one bin per characteristic: an integer that is higher
+ * for safer applicants.
+ */
 export type Scorecard = {
   readonly base: number;
   readonly characteristics: readonly Characteristic[];
 };
 
-/** What is known of one person, by variable; null or absent: nothing. */
+/** An applicant's values by variable. Null or undefined means missing. */
 export type Person = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
-/** `parts`: points that each variable adds or takes. */
+/** A score, with the points that each variable contributes in `parts`. */
 export type Scored = { readonly score: number; readonly parts: readonly Part[] };
 
 export type Part = { readonly variable: string; readonly points: number };
 
-/** 600 points are 50 good people for each bad one; 20 more points double that. */
+/** The score scale: 600 points mean odds of 50 good to 1 bad, and every 20 points double the odds. */
 export const pointsPerOdds = 20 / Math.LN2;
 
-/** Whole points for the log-odds of being bad. */
+/** Converts the log-odds of default to whole points. */
 export const pointsOfOdds = (odds: number): number => Math.round(600 - pointsPerOdds * (Math.log(50) + odds));
 
 /**
- * The number of the bin that a value belongs to; -1: a category that training did not have, where it had no rare ones
- * either. The same as `binSql`.
+ * Returns the index of a value's bin, or -1 for an unseen category if there is no bin of rare ones. `binSql`
+ * is the SQL equivalent.
  */
 export const binOf = ({ kind, bins }: Characteristic, value: Person[string]): number => {
   const isMissing =
@@ -79,7 +90,10 @@ export const namedCategories = ({ bins }: Pick<Characteristic, 'bins'>): string[
 /** Whether training had enough missing values to measure their risk. */
 export const knowsMissing = ({ bins }: Pick<Characteristic, 'bins'>): boolean => bins.at(-1)?.woe !== 0;
 
-/** Whether training says nothing about a value. The same as `unknownSql`. */
+/**
+ * Whether a value is an unseen category, or is missing although training had too few missing values.
+ * `unknownSql` is the SQL equivalent.
+ */
 export const isUnknown = (characteristic: Characteristic, value: Person[string]): boolean => {
   const { kind, bins, rare = [] } = characteristic;
   if (binOf(characteristic, value) === bins.length - 1) return !knowsMissing(characteristic);
@@ -99,7 +113,7 @@ export const pointsOf = (characteristic: Characteristic, value: Person[string]):
   return characteristic.bins[binOf(characteristic, value)]?.points ?? 0;
 };
 
-/** One person's score, with what each characteristic adds or takes, in the card's order. */
+/** Returns an applicant's score and each characteristic's points, in scorecard order. */
 export const scoreOf = (card: Scorecard, person: Person): Scored => {
   const parts = card.characteristics.map((each) => ({
     variable: each.variable,

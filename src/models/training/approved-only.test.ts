@@ -10,7 +10,7 @@ test('a card that only looks better among those whom the champion approved is re
   const session = await openDuckDb();
   try {
     const { connection } = session;
-    // Who has little cash pays badly; among the others only debts tell.
+    // Low cash predicts default. Among applicants with enough cash, only debts do.
     await connection.run(`CREATE TABLE people AS SELECT *, 1 AS _peso,
       (hash(i, 3) % 10000) / 10000.0 < 1 / (1 + exp(4 - 5 * greatest(0, 50 - cash) / 50 - 2 * debts / 100)) AS _mau
       FROM (SELECT i, (hash(i, 1) % 100)::DOUBLE AS cash, (hash(i, 2) % 100)::DOUBLE AS debts FROM range(40000) r(i))`);

@@ -9,19 +9,22 @@ import type { OnnxModel } from '../scorecard/onnx.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { Periods } from './periods.ts';
 
-/** Everybody who applied in the months that were learned from: what later months are held against. */
+/** The distribution of all applicants in the training months, which is the baseline for drift. */
 export type Population = {
-  /** Ten bands of about as many people: scores up to `upTo`; null: all greater ones. */
+  /** Score deciles. Each covers the scores up to `upTo`; null means no upper limit. */
   readonly scores: readonly { readonly upTo: number | null; readonly people: number }[];
-  /** People in each bin of each variable, in the card's order. */
+  /** The number of applicants in each bin of each variable, in scorecard order. */
   readonly bins: Readonly<Record<string, readonly number[]>>;
 };
 
-/** All that a decision needs, and nothing else: a version is the hash of its text. */
+/** Exactly the data needed to make a decision. A version's id is the hash of this object's canonical JSON. */
 export type Artefact = {
-  /** A release refuses a format that it would score wrongly: 2 has special codes, and 3 policies for unknown values. */
+  /**
+   * The format number, so that a release can reject an artefact that it would score wrongly. Format 2 adds
+   * special codes, and 3 adds policies for unknown values.
+   */
   readonly format: 1 | 2 | 3;
-  /** Absent: 1. */
+  /** The training algorithm. Absent for algorithm 1. */
   readonly algorithm?: Algorithm;
   readonly periods?: Periods;
   /** From algorithm 3: the definition's hash, so that answering an objection in the definition makes a new version. */
@@ -37,7 +40,10 @@ export type Artefact = {
   /** How the card's features are computed, and the column that has the customer's key in a batch. */
   readonly features?: readonly Features[];
   readonly customer?: string;
-  /** A model of others: it gives the score, and the card has no points, only the bins that people are watched by. */
+  /**
+   * An imported model. If present, it computes the score, and the card has no points, only bins for
+   * monitoring.
+   */
   readonly onnx?: OnnxModel;
   readonly calibration: Calibration;
   readonly population: Population;
@@ -50,7 +56,10 @@ export const writeArtefact = (artefact: Artefact): WrittenArtefact => {
   return { text, versionId: createHash('sha256').update(text).digest('hex') };
 };
 
-/** Leaves out where an imported model's file is: the version holds the file itself. */
+/**
+ * Hashes a definition, omitting the `onnx` field with its file path, because the version stores the file
+ * itself.
+ */
 export const definitionHash = ({
   checked: _,
   onnx,
@@ -62,6 +71,9 @@ export const definitionHash = ({
 
 const formatOnly = z.looseObject({ format: z.literal([1, 2, 3]) });
 
-/** Of a text that `writeArtefact` wrote. @throws Error a later release wrote it in another format */
+/**
+ * Parses the text written by `writeArtefact`.
+ * @throws Error if a later release wrote it in an unknown format
+ */
 export const readArtefact = (text: string): Artefact =>
   formatOnly.parse(JSON.parse(text)) as unknown as Artefact;

@@ -7,7 +7,10 @@ import { maturedSql, type PeopleDeps } from './people.ts';
 import { dateSql, type Periods } from './periods.ts';
 import type { Scores } from './scores.ts';
 
-/** `rows`: applications, whatever their weights; `squares`: the sum of their squared weights. */
+/**
+ * A score band of one month. `rows` is the unweighted number of applications, and `squares` the sum of their
+ * squared weights.
+ */
 type MonthBand = ScoredBand & { readonly month: string; readonly rows: number; readonly squares: number };
 
 /** How far the log-odds of default of these people are above the calibration's, with the standard error. */
@@ -32,8 +35,8 @@ const levelShift = (
 };
 
 /**
- * Keeps the slope, and takes the level from the newest months back to the first one that differs from them by three
- * standard errors. An average across a shock would fit neither side of it.
+ * Refits the calibration's intercept to the newest months, stopping at the first earlier month whose level
+ * differs by more than three standard errors. An average across a shock would fit neither side of it.
  */
 const withCurrentLevel = (bands: readonly MonthBand[], calibration: Calibration): Calibration => {
   const [newest = [], ...earlier] = [...Map.groupBy(bands, ({ month }) => month).values()].reverse();

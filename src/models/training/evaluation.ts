@@ -45,19 +45,21 @@ export type OutOfTime = {
 
 /** What the gate and the validation report need to know beyond a version's performance. */
 export type Diagnostics = {
-  /** Three samples that share no applicant. Null if one lacks good or bad outcomes. */
+  /** Figures for three disjoint samples. An entry is null if its sample lacks good or bad outcomes. */
   readonly samples: Readonly<Record<'training' | 'holdOut' | 'outOfTime', SampleFigures | null>>;
   /** Variables of the card whose values are serial numbers. */
   readonly identifiers: readonly string[];
   /** Each variable's PSI between the training months and later ones. Empty without later months. */
   readonly psi: Readonly<Record<string, number>>;
-  /** Absent for an imported model. */
+  /** The regression's diagnostics. Absent for an imported model. */
   readonly regression?: Regression;
 };
 
 /** A version's performance on applicants outside its training data. */
 export type Evaluation = {
-  /** With an outcome, who were learned from and held out; the bad ones of them. */
+  /**
+   * The number of matured outcomes, in training and hold-out together. `bad` counts the defaults among them.
+   */
   readonly people: number;
   readonly bad: number;
   readonly unripe: number;
@@ -65,26 +67,36 @@ export type Evaluation = {
   readonly aucError: number | null;
   readonly ks: number | null;
   readonly cutOffs: CutOff[];
-  /** On the newest matured months, which neither training nor calibration saw. Null: there are too few months. */
+  /**
+   * The back-test on the newest matured months, which neither training nor calibration saw. Null if there are
+   * too few months.
+   */
   readonly recent: Backtest | null;
-  /** Null: there are too few months. Absent, like `candidates`, for algorithm 1. */
+  /**
+   * The out-of-time figures, or null if there are too few months. Absent, like `candidates`, for algorithm 1.
+   */
   readonly outOfTime?: OutOfTime | null;
-  /** Absent before algorithm 3. */
+  /** Diagnostics for the gate and the validation report. Absent before algorithm 3. */
   readonly diagnostics?: Diagnostics;
   readonly candidates?: readonly Candidate[];
-  /** Variables whose people without a value are far worse than others, and nobody said why they lack it. */
+  /**
+   * Variables whose missing values default far more often, and whose definition has no `missing` explanation.
+   */
   readonly unexplained: readonly string[];
-  /** Variables that are not in the card, with why. */
+  /** The variables excluded from the scorecard, each with the reason. */
   readonly left: Readonly<Record<string, string>>;
-  /** People were refused, and none of them was explored: nobody knows how they would have fared. */
+  /**
+   * True if applicants were refused but none was explored, so the performance of refused applicants is
+   * unknown.
+   */
   readonly blind: boolean;
 };
 
-/** The newest months in which every contract has matured: six, or as many as there are. */
+/** A SQL condition for the newest six (or fewer) months in which every contract has matured. */
 export const newestMaturedSql = `_mes IN (SELECT _mes FROM ${people} WHERE _resultado IS NOT NULL GROUP BY _mes
   HAVING count(*) FILTER (_resultado = 'imaturo') = 0 ORDER BY _mes DESC LIMIT 6)`;
 
-/** People with an outcome whom no version knows, by the scores of one or two versions and their outcome. */
+/** Groups the matured, out-of-sample applicants by outcome and by the scores of one or two versions. */
 const freshCells = async (
   { session }: PeopleDeps,
   versions: readonly [Scores, Scores?],
@@ -132,7 +144,7 @@ export const comparisonCells = async (
 ): Promise<Cell[]> =>
   freshCells(deps, [await scoresOf(deps, champion), await scoresOf(deps, other)], newestMaturedSql);
 
-/** Every ten points, from where a twentieth would be refused to where a twentieth would be approved. */
+/** Lists candidate cut-offs every ten points, for approval rates between 5 % and 95 %. */
 const cutOffsOf = (bands: readonly ScoredBand[], calibration: Calibration): CutOff[] => {
   const all = peopleOf(totalOf(bands));
   const first = Math.ceil((bands[0]?.score ?? 0) / 10) * 10;
@@ -153,7 +165,10 @@ const cutOffsOf = (bands: readonly ScoredBand[], calibration: Calibration): CutO
   return found;
 };
 
-/** Twice as many bad ones as among those who have a value, and more than a handful of them. */
+/**
+ * Whether applicants without a value have at least ten defaults and more than twice the default rate of the
+ * others.
+ */
 const isSuspicious = ({ bins }: Characteristic): boolean => {
   const known = totalOf(bins.slice(0, -1));
   const missing = bins.at(-1) as Bin;

@@ -28,7 +28,10 @@ const exclusionText: Record<Exclusion, string> = {
   redundant: 'the other variables carry its information',
 };
 
-/** @throws ExpectedError there are no good or no bad outcomes yet */
+/**
+ * Counts the matured and immature outcomes.
+ * @throws ExpectedError if there are no good or no bad outcomes yet
+ */
 const countOutcomes = async (
   { session }: PeopleDeps,
   { months }: ModelDeclaration,
@@ -101,7 +104,7 @@ export const fitVersion = async (
     connection: deps.session.connection,
     relation: `(FROM ${maturedSql} WHERE NOT _retida${inTime})`,
   };
-  // Sorted by name, so that their order in the file makes no difference.
+  // Sort the variables by name, so that their order in the definition does not affect the result.
   const variables = inputsOf(declaration).sort((one, next) => (one.name < next.name ? -1 : 1));
   const fitted = await (imported ? describeVariables : fitScorecard)(sample, variables, algorithm);
   const { candidates, regression } = fitted;

@@ -9,10 +9,13 @@ import { valueSql } from '../scorecard/score-sql.ts';
 import type { Person } from '../scorecard/scorecard.ts';
 import type { Artefact } from './artefact.ts';
 
-/** A model that others learned: its file in Base64, and what it reads, in its order. */
+/** An externally trained model: its file in Base64, and its input variables in order. */
 export type ImportedModel = { readonly file: string; readonly variables: readonly string[] };
 
-/** A version holds its model whole, and each process that decides keeps it. */
+/**
+ * The size limit of an ONNX file. Each version stores the whole file, and every deciding process keeps it in
+ * memory.
+ */
 const largestBytes = 20 * 1_024 ** 2;
 
 /**
@@ -29,7 +32,10 @@ export const bindInputs = (inputs: readonly string[], variables: readonly string
   );
 };
 
-/** @throws ExpectedError the file is missing or too large, or its inputs do not match the variables */
+/**
+ * Reads the definition's ONNX file, if it has one.
+ * @throws ExpectedError if the file is missing or too large, or its inputs do not match the variables
+ */
 export const readImportedModel = async ({
   onnx,
   variables,
@@ -45,11 +51,13 @@ export const readImportedModel = async ({
   return { file: encoded, variables: bindInputs(await onnxInputNames(encoded), declared) };
 };
 
-/** The one that a version was made of; undefined: it was learned here. */
+/** Returns a version's imported model, or undefined if the version is a scorecard. */
 export const importedModelOf = ({ onnx }: Artefact): ImportedModel | undefined =>
   onnx && { file: onnx.file, variables: onnx.inputs.map(({ variable }) => variable) };
 
-/** The middle of the numbers, and the category that most have. */
+/**
+ * Returns the query for a variable's typical value: the median of a number, or the most frequent category.
+ */
 const usualSql = (variable: string, kind: 'number' | 'category', relation: string): string => {
   const value = valueSql(variable, kind);
   return kind === 'number'

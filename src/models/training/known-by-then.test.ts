@@ -12,7 +12,7 @@ afterAll(() => session.close());
 
 test('what was not known yet is not seen, whatever day it speaks of', async () => {
   const { connection } = session;
-  // Empty tables of the example, and in them one application with two reports.
+  // Create the example's empty tables, then add one application with two bureau reports.
   await fillSilver(session, { from: '2024-01-01', to: '2024-01-01' });
   await connection.run(`INSERT INTO silver.propostas_credito BY NAME
     SELECT 'p' AS proposta_id, 'e' AS empresa_id, DATE '2025-01-10' AS data_proposta, 1000 AS valor`);
@@ -20,7 +20,7 @@ test('what was not known yet is not seen, whatever day it speaks of', async () =
     SELECT 'e' AS empresa_id, * FROM (VALUES (DATE '2024-12-01', DATE '2024-12-02', 700),
       (DATE '2025-01-05', DATE '2025-03-01', 310)) b(data_referencia, data_conhecimento, pontuacao_bureau)`);
   const [gold] = applications(pipelineKit).gold ?? [];
-  // By the day that a report speaks of alone it would be 310.
+  // Selecting by reference date alone would give 310.
   expect(await allRows(connection, gold?.sql ?? '')).toMatchObject([
     { proposta_id: 'p', pontuacao_bureau: 700 },
   ]);

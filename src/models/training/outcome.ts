@@ -1,15 +1,16 @@
 import { quoteText } from '../../platform/duckdb/session.ts';
 
 export type OutcomeWindow = {
-  /** How many months after its contract an outcome counts. */
+  /** The number of months after the contract at which an outcome matures. */
   readonly months: number;
-  /** The day that it is, `2026-02-01`. */
+  /** The as-of date, such as `2026-02-01`. */
   readonly asOf: string;
 };
 
 /**
- * `bom`, `mau` or `imaturo` for a contract with `data_contrato` and `data_inadimplencia`. An outcome counts when its
- * window is over, for good and bad alike: an early default of a young contract would say that young ones are worse.
+ * Returns SQL that classifies a contract as `bom` (good), `mau` (bad) or `imaturo` (immature) from
+ * `data_contrato` and `data_inadimplencia`. Even a default counts only once the window has ended; otherwise
+ * recent contracts would look worse than they are.
  */
 export const outcomeSql = ({ months, asOf }: OutcomeWindow): string => {
   const end = `CAST(data_contrato AS DATE) + INTERVAL ${months} MONTH`;

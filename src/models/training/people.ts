@@ -45,9 +45,9 @@ export type TrainingAsOf = { readonly asOf: string; readonly snapshots: Snapshot
 
 export type PeopleDeps = {
   readonly lake: Lake;
-  /** DuckDB: it alone reads tables at their snapshots. */
+  /** Must be the DuckDB engine, the only one that reads tables at pinned snapshots. */
   readonly engine: LakeEngine;
-  /** Who may see what of the lake. */
+  /** The lake's access policies. */
   readonly policies: Policies;
   readonly session: DuckSession;
 };
@@ -83,7 +83,10 @@ export const currentSnapshots = async (
   return found;
 };
 
-/** One row for each key, or people would count several times. */
+/**
+ * Throws unless each `proposta_id` has exactly one row, because duplicates would count an applicant several
+ * times.
+ */
 const requireOnce = async ({ connection }: DuckSession, part: string, relation: string): Promise<void> => {
   const [twice] = await allRows(
     connection,
@@ -97,7 +100,10 @@ const requireOnce = async ({ connection }: DuckSession, part: string, relation: 
   );
 };
 
-/** 1.0 is written otherwise by every system; as text it would be a category of its own. */
+/**
+ * Rejects floating-point and decimal columns as categories. Systems format 1.0 differently, and each spelling
+ * would be a separate category.
+ */
 export const requireExactCategories = (
   { variables, groups = [] }: { variables: Record<string, Pick<Variable, 'kind'>>; groups?: string[] },
   columns: Columns,
@@ -180,14 +186,16 @@ const readSources = async (
       `applications: expected inadimplente to be a boolean, such as \`target = 1\`, found ${type}`,
     );
   }
-  // One after the other: if the first one fails, nothing is still reading when the engine is closed.
+  // Read sequentially, so that if the first query fails, none is still running when the engine is closed.
   return [
     await readApplications(['proposta_id', 'data_proposta', ...own]),
     await read('contracts', contracts, ['proposta_id', 'data_contrato', 'data_inadimplencia']),
   ];
 };
 
-/** A protected number, such as an age, is compared in ranges: its `bins`, or else its quartiles. */
+/**
+ * Returns SQL that groups a protected number, such as an age, into ranges: its `bins`, or else its quartiles.
+ */
 const rangeSql = async (
   { connection }: DuckSession,
   relation: string,
@@ -205,7 +213,10 @@ const rangeSql = async (
   return `CASE ${ranges.join(' ')} WHEN ${value} IS NOT NULL THEN '> ${edges.at(-1)}' END`;
 };
 
-/** Gives instants São Paulo's local time, so that their days and months are the bank's. The session stays in UTC. */
+/**
+ * Converts timestamps to São Paulo local time, so that days and months match the bank's calendar. The session
+ * stays in UTC.
+ */
 const inLocalTime = async (
   session: DuckSession,
   { relation, columns }: QueryResult,
@@ -221,7 +232,7 @@ const inLocalTime = async (
 };
 
 type GatherOptions = {
-  /** Before algorithm 3, days are UTC's. */
+  /** The training algorithm. Those before 3 use UTC days instead of São Paulo's. */
   readonly algorithm?: Algorithm | undefined;
   /** Cards of other versions that will score these applicants. They may read variables that the definition has dropped. */
   readonly rivals?: readonly Scorecard[] | undefined;

@@ -14,10 +14,13 @@ export type Periods = {
 /** The SQL literal of a day. */
 export const dateSql = (day: string): string => `DATE ${quoteText(day)}`;
 
-/** A back-test on fewer defaults says little about the level. */
+/** The minimum number of defaults for a meaningful back-test of the default level. */
 const minBacktestDefaults = 30;
 
-/** Divides the months in which every contract has matured. `after`: only months after this day count. */
+/**
+ * Splits the fully matured months into training, out-of-time and back-test periods. Only months later than
+ * `after` are considered.
+ */
 export const splitPeriods = async (
   { session }: PeopleDeps,
   { outOfTimeMonths }: Pick<ModelDeclaration, 'outOfTimeMonths'>,

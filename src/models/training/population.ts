@@ -6,7 +6,10 @@ import type { Population } from './artefact.ts';
 import { maturedSql, type PeopleDeps, people } from './people.ts';
 import type { Scores } from './scores.ts';
 
-/** People in each bin of each variable, in the card's order, and last those with a category that training did not have. */
+/**
+ * Counts the applicants in each bin of each variable, in scorecard order. An extra last entry counts unseen
+ * categories.
+ */
 export const countBins = async (
   { session }: PeopleDeps,
   { characteristics }: Scorecard,
@@ -26,7 +29,7 @@ export const countBins = async (
   return counts;
 };
 
-/** Whole scores in ten bands of about as many people. */
+/** Groups integer scores into ten bands of roughly equal size. */
 const tenBands = (scores: readonly { score: number; people: number }[]): Population['scores'] => {
   const total = sum(scores.map((each) => each.people));
   const bands: { upTo: number | null; people: number }[] = [];
@@ -41,7 +44,10 @@ const tenBands = (scores: readonly { score: number; people: number }[]): Populat
   return bands.map((band, at) => (at === bands.length - 1 ? { ...band, upTo: null } : band));
 };
 
-/** Refused and unripe people too: who applies later is held against who applied, not against who got a contract. */
+/**
+ * Builds the drift baseline. It includes refused and immature applications, because later months are compared
+ * with all applicants, not only those with a contract.
+ */
 export const describePopulation = async (deps: PeopleDeps, { score, card }: Scores): Promise<Population> => {
   const learnedFrom = `_mes <= (SELECT max(_mes) FROM ${maturedSql})`;
   const rows = await allRows(

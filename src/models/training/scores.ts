@@ -8,20 +8,23 @@ import type { Artefact } from './artefact.ts';
 import { type PeopleDeps, people } from './people.ts';
 import { dateSql } from './periods.ts';
 
-/** What a version says of the rows of `pessoas`, as SQL over them. */
+/** SQL expressions that apply a version to the rows of `pessoas`. */
 export type Scores = {
   readonly score: string;
   /** The version's card, with the spellings of these rows. */
   readonly card: Scorecard;
-  /** Whether the version never learned from somebody, and so can be judged by them. */
+  /**
+   * A SQL condition that is true for rows outside the version's training data, on which it can be evaluated.
+   */
   readonly isFresh: string;
 };
 
 const atOnce = 10_000;
 
 /**
- * What SQL can't compute is computed here, into a table of the session: valid until `pessoas` is rebuilt.
- * `exact`: reads no other spellings, as training did before algorithm 3.
+ * Returns the SQL that scores `pessoas` with a version. ONNX scores are computed here and stored in a session
+ * table, which is valid until `pessoas` is rebuilt. `exact` ignores variant spellings, as training did before
+ * algorithm 3.
  */
 export const scoresOf = async (
   { session: { connection } }: Pick<PeopleDeps, 'session'>,

@@ -33,14 +33,17 @@ export type TrainDeps = PeopleDeps & OutboxDeps & { readonly pool: Pool; readonl
 export const trainKind = 'model_train';
 
 export type TrainOptions = {
-  /** Learns as if it were this day. Default: today. */
+  /** Train only on data known on this day. Default: today. */
   readonly asOf?: string | undefined;
-  /** Why, for those who look at the version later. */
+  /** The reason for training, recorded in the audit trail. */
   readonly reason: string;
   readonly signal?: AbortSignal;
 };
 
-/** Any of the newest versions may be the champion by the time a new one is promoted. */
+/**
+ * The number of recent versions to compare a new one with. Any of them may be the champion by the time it is
+ * promoted.
+ */
 const recentVersions = 3;
 
 /** Compares a new version with the champion, and with the newest versions whose variables the definition still has. */

@@ -74,7 +74,7 @@ describe('a scorecard with a declared special code', () => {
     const { outOfTime, recent } = version.evaluation;
     expect(outOfTime).toMatchObject({ people: 3_000, auc: expect.closeTo(0.78, 1) });
     expect(Math.abs(recent.real - recent.expected)).toSatisfy((gap) => gap > 0.01 && gap < 3 * recent.error);
-    // 70 % of the 21 training months.
+    // The bins hold 70 % of the applicants of the 21 training months.
     expect(version.binsOf('nota').reduce((sum, { good, bad }) => sum + good + bad, 0) / 21_000).toBeCloseTo(
       0.7,
       1,
@@ -198,7 +198,7 @@ test('an undeclared code is detected, manual bins and trends are kept, and prote
     [null],
     undefined,
   ]);
-  // Its default rate really rises, so the constraint leaves one bin beside that of missing values.
+  // The default rate actually rises, so the falling constraint leaves one bin plus the bin of missing values.
   expect(binsOf('vencido')).toHaveLength(2);
   expect([binsOf('idade'), artefact.periods.trainedUntil]).toEqual([undefined, '2025-06-01']);
   await desk.model('promote', 'manual', '1', '--reason', 'first');

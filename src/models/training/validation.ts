@@ -20,7 +20,7 @@ export type Validation = {
   readonly groups: readonly { readonly group: string; readonly segments: readonly Segment[] }[];
 };
 
-/** A group's smaller values beyond this number are merged into one segment. */
+/** The maximum number of segments per group. Less frequent values are merged into one more. */
 const maxSegments = 30;
 
 export const otherSegment = '(outros)';
@@ -79,7 +79,10 @@ export const storeValidation = async (
   );
 };
 
-/** Undefined for a version that release 0.2 trained, until `lastro model report` has computed it. */
+/**
+ * Reads a version's validation counts. Returns undefined for a version trained by release 0.2, until `lastro
+ * model report` has computed them.
+ */
 export const readValidation = async (
   db: Db,
   { model, number }: VersionKey,

@@ -1,6 +1,6 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 
-/** `value`: the version to promote, or the new cut-off. */
+/** A change to a model. `value` is the version to promote, or the new cut-off. */
 export type ModelChange = { readonly change: 'promote' | 'cut_off'; readonly value: number };
 
 export type ChangeRequest = ModelChange & {
@@ -55,7 +55,10 @@ export const approveChange = async (
   return undefined;
 };
 
-/** Requests were made with the former champion in view, so they lapse with it. */
+/**
+ * Deletes a model's pending change requests. They were made under the former champion, so they lapse when it
+ * is replaced.
+ */
 export const dropChangeRequests = async (tx: Tx, model: string): Promise<void> => {
   await tx.query('DELETE FROM model_change_requests WHERE model = $1', [model]);
 };

@@ -9,7 +9,10 @@ import { loadWithCutOff, storeCutOff } from './cut-off.ts';
 import { currentRoles, lockRoles, ObjectionsError, type Promote, promote } from './roles.ts';
 import { findVersion, type Version } from './versions.ts';
 
-/** `requested`: nothing has changed yet, because a second person must make the same change. */
+/**
+ * The result of a change request. `requested` means that it awaits a second person, and nothing has changed
+ * yet.
+ */
 export type ChangeStatus = 'applied' | 'requested';
 
 export type Requester = {

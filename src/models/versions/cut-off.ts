@@ -6,16 +6,16 @@ import { loadArtefact, type Version } from './versions.ts';
 
 export type CutOffChange = {
   readonly cutOff: number;
-  /** Null for changes of release 0.3, which named no version. */
+  /** The version that the change applies to. Null for changes of release 0.3, which named no version. */
   readonly version: number | null;
-  /** The probability of default that it was stated as, if it was. */
+  /** The probability of default, if the cut-off was given as one. */
   readonly probability: number | null;
   readonly by: string;
   readonly at: Date;
   readonly reason: string;
 };
 
-/** Newest first. */
+/** Returns a model's cut-off changes, newest first. */
 export const cutOffHistory = async (db: Db, model: string): Promise<CutOffChange[]> => {
   const { rows } = await db.query<CutOffChange>(
     `SELECT cut_off AS "cutOff", number AS version, probability, changed_by AS "by", changed_at AS "at", reason FROM model_cut_offs WHERE model = $1 ORDER BY id DESC`,
@@ -24,8 +24,8 @@ export const cutOffHistory = async (db: Db, model: string): Promise<CutOffChange
   return rows;
 };
 
-// A row of release 0.3 has no version. It belongs to those with its declared cut-off that were champion while it was the
-// newest row.
+// Rows written by release 0.3 have no version number. Such a row applies to the versions that declare the
+// same cut-off and were champion while it was the newest row.
 const stateSql = prepared(
   'models.cut-off',
   `SELECT (
@@ -53,7 +53,10 @@ const declareAlike = ({ approve: one }: Artefact, { approve: other }: Artefact):
   one.maxProbability === other.maxProbability &&
   (one.maxProbability !== undefined || one.from === other.from);
 
-/** A version that has never decided takes over the champion's cut-off, unless its definition states another one. */
+/**
+ * Applies the champion's cut-off to a version that has never been champion, unless its definition declares a
+ * different one.
+ */
 export const withInheritedCutOff = async (
   db: Db,
   artefact: Artefact,

@@ -13,7 +13,7 @@ export type RoleAssignment = {
   readonly role: Role;
   readonly number: number;
   readonly from: Date;
-  /** Null: it has the role now. */
+  /** When the role ended, or null if the version still has it. */
   readonly to: Date | null;
   readonly by: string;
   readonly reason: string;
@@ -21,7 +21,7 @@ export type RoleAssignment = {
   readonly overruled: readonly string[];
 };
 
-/** Who had which role when, newest first. */
+/** Returns a model's role assignments, newest first. */
 export const roleHistory = async (db: Db, model: string): Promise<RoleAssignment[]> => {
   const { rows } = await db.query<RoleAssignment>(
     `SELECT role, number, lower(during) AS "from", upper(during) AS "to", given_by AS "by", reason, overruled
@@ -51,14 +51,15 @@ export type RoleChange = {
   readonly overruled?: readonly string[];
 };
 
-/** Those who change the roles of a model do so one after the other. */
+/** Takes a transaction-level advisory lock that serialises changes to a model's roles. */
 export const lockRoles = async (tx: Tx, model: string): Promise<void> => {
   await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('model_roles ' || $1, 0))", [model]);
 };
 
 /**
- * Ends who has the role and begins with the next at the same instant, by the database's clock: whoever asks finds one
- * champion, never two or none. `number` undefined: nobody follows, which only a challenger may be.
+ * Ends the current role assignment and starts the next at the same database timestamp, so that readers always
+ * see exactly one champion. An undefined `number` leaves the role vacant, which is allowed only for the
+ * challenger.
  */
 const replaceHolder = async (
   tx: Tx,
@@ -82,7 +83,7 @@ const replaceHolder = async (
   );
 };
 
-/** Has a version score beside the champion from now on, without deciding. */
+/** Makes a version the challenger, which scores applications alongside the champion without deciding them. */
 export const addChallenger = async (
   tx: Tx,
   { model, number }: Pick<Version, 'model' | 'number'>,
@@ -95,7 +96,7 @@ export const addChallenger = async (
 export type Promote = RoleChange & {
   readonly at: Date;
   readonly despiteObjections?: boolean | undefined;
-  /** Only in place of this one: where another decides by now, nothing changes. */
+  /** The expected current champion. If another version is champion, nothing changes. */
   readonly from?: number | undefined;
 };
 
@@ -153,8 +154,8 @@ export class ObjectionsError extends ExpectedError {
 }
 
 /**
- * The version that was in charge before this one first was; undefined: there was none. So going back and back again never
- * brings a version back that was left.
+ * Returns the champion that preceded this version's first promotion, or undefined if there was none. Repeated
+ * rollbacks therefore never return to a version that was rolled back.
  */
 export const formerChampion = async (
   db: Db,

@@ -7,12 +7,12 @@ import type { Evaluation } from '../training/evaluation.ts';
 import type { FittedVersion } from '../training/fit-version.ts';
 import type { TrainingAsOf } from '../training/people.ts';
 
-/** A version without its text. */
+/** A version's metadata, without its artefact. */
 export type Version = {
   readonly model: string;
-  /** For people: 1, 2, 3 … */
+  /** The sequential version number shown to users: 1, 2, 3 … */
   readonly number: number;
-  /** SHA-256 of its text. */
+  /** The SHA-256 of the artefact's text. */
   readonly versionId: string;
   readonly areaId: string;
   readonly asOf: string;
@@ -25,7 +25,7 @@ export type Version = {
 const columns = `model, number, version_id AS "versionId", area_id AS "areaId", as_of::text AS "asOf", evaluation, objections,
   trained_by AS "trainedBy", trained_at AS "trainedAt"`;
 
-/** Newest first. */
+/** Lists a model's versions, newest first. */
 export const listVersions = async (db: Db, model: string): Promise<Version[]> => {
   const { rows } = await db.query<Version>(
     `SELECT ${columns} FROM model_versions WHERE model = $1 ORDER BY number DESC`,
@@ -34,7 +34,10 @@ export const listVersions = async (db: Db, model: string): Promise<Version[]> =>
   return rows;
 };
 
-/** By its number, or the beginning of its hash. @throws ExpectedError there is none, or it is not clear which */
+/**
+ * Finds a version by number or by a prefix of its hash.
+ * @throws ExpectedError if none matches or the prefix is ambiguous
+ */
 export const findVersion = async (db: Db, model: string, named: string): Promise<Version> => {
   const versions = await listVersions(db, model);
   const byNumber = versions.find(({ number }) => String(number) === named);
@@ -68,7 +71,7 @@ export const storeVersion = async (
     [model, fitted.versionId],
   );
   if (known.rows[0]) return { version: known.rows[0], isNew: false };
-  // Training holds the model's lease: nobody else gives numbers.
+  // Training holds the model's lease, so no other process can take the same number.
   const { rows } = await tx.query<Version>(
     `INSERT INTO model_versions (model, number, version_id, area_id, artefact, declaration, as_of, snapshots, evaluation,
        objections, run_id, trained_by, trained_at)
@@ -92,11 +95,11 @@ export const storeVersion = async (
   return { version: rows[0] as Version, isNew: true };
 };
 
-/** Without what is undefined or of this process alone. */
+/** Strips undefined values and the in-memory `checked` marker from a definition. */
 const plain = ({ checked: _, ...declaration }: ModelDeclaration & { checked?: true }): unknown =>
   JSON.parse(JSON.stringify(declaration));
 
-/** All that a version was learned from. */
+/** Reads the definition, as-of date and snapshots that a version was trained with. */
 export const readProvenance = async (
   db: Db,
   { model, number, asOf }: Version,
@@ -111,7 +114,10 @@ export const readProvenance = async (
   return { declaration, moment: { asOf, snapshots: row.snapshots } };
 };
 
-/** Versions never change, so one that was read is good for ever. By database, as a process may have several. */
+/**
+ * The artefact cache. Versions are immutable, so entries never go stale. It is keyed by database, because a
+ * process may use several.
+ */
 const artefacts = new WeakMap<Db, Map<string, Promise<Artefact>>>();
 const maxRetained = 20;
 

@@ -1,4 +1,4 @@
-/** What the audit trail calls an act, in words. */
+/** Portuguese labels of the audit trail's actions. */
 const words: Record<string, string> = {
   'session.start': 'Entrou no portal',
   'session.end': 'Saiu do portal',
@@ -63,5 +63,5 @@ const words: Record<string, string> = {
   'database.epoch': 'Recomeçou em outra base',
 };
 
-/** An act in words; one without keeps its name. */
+/** Returns the label of an audit action, or its raw name if it has none. */
 export const actionWords = (action: string): string => words[action] ?? action;

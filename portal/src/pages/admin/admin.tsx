@@ -16,7 +16,7 @@ const tabs = [
   { key: 'opinioes', name: 'Opiniões', scope: 'admin' },
 ] as const;
 
-/** What is set for areas, where results are sent, who did what, and what people say of the portal. */
+/** The administration page, with tabs for areas, webhooks, the audit trail and feedback. */
 export const AdminPage = () => {
   const { may } = useDesk();
   const { aba, item, busca } = route.useSearch();

@@ -9,7 +9,10 @@ import { Table } from '../../parts/table.tsx';
 import { together } from '../../words/decision.ts';
 import { percent, periodOf } from '../insights/period.ts';
 
-/** The areas that use the desk. What they allow is another system's to say, and shown as facts. */
+/**
+ * Lists the business areas that use Lastro. Their parameters are managed by another system and are read-only
+ * here.
+ */
 export const Areas = ({ chosen, look }: { chosen: string | undefined; look: (areaId: string) => void }) => {
   const { data } = useApiQuery('GET /v1/insights/orders', { query: periodOf('30') });
   const used = (areaId: string) => data?.byArea.find(({ key }) => key === areaId);

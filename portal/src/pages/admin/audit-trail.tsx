@@ -14,7 +14,7 @@ const route = getRouteApi('/administracao');
 
 type Entry = ResponseOf<'GET /v1/audit'>['items'][number];
 
-/** Who did what, the newest first, and up to when nobody can have changed it unseen. */
+/** Shows the audit trail, newest first, and the time up to which it is sealed against tampering. */
 export const AuditTrail = ({ wanted }: { wanted: string }) => {
   const navigate = route.useNavigate();
   const [text, setText] = useState(wanted);

@@ -3,7 +3,7 @@ import { useApiQuery } from '../../parts/api-query.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { StateWord } from '../../parts/state.tsx';
 
-/** What people said of pages and reports, the newest first. */
+/** Lists user feedback on pages and reports, newest first. */
 export const Feedback = () => (
   <QueryResult to={useApiQuery('GET /v1/feedback', { query: { limit: 50 } })} waiting="Carregando opiniões">
     {({ items }) =>

@@ -18,7 +18,9 @@ import { duration } from '../insights/period.ts';
 
 const brief = (target: string): string => target.replace(/^https?:\/\//, '');
 
-/** Where results are sent. An address comes with each order, so there is none to set here. */
+/**
+ * Lists the webhook receivers. They cannot be edited here, because each order brings its own callback URL.
+ */
 export const Receivers = ({
   chosen,
   look,
@@ -71,7 +73,7 @@ const states = {
   dead: { tone: 'bad', word: 'parada' },
 } as const;
 
-/** What the receiver answered, where that is all there is to know: `410`. */
+/** Extracts the receiver's HTTP status, such as `410`, from a delivery error. */
 const statusOf = (error: string | null): string | undefined =>
   /(?:answered|2xx, found) (\d{3})/.exec(error ?? '')?.[1];
 
@@ -122,7 +124,7 @@ export const ReceiverPanel = ({ target, close }: { target: string; close: () => 
   );
 };
 
-/** Sends a message of no order to the address and says how it was taken. */
+/** Sends a test message to the webhook URL and shows the result. */
 const Test = ({ target }: { target: string }) => {
   const { call } = useDesk();
   const [result, setResult] = useState<WebhookTest>();

@@ -20,7 +20,7 @@ import './companies.css';
 
 const route = getRouteApi('/empresas/alteracoes/$changeId');
 
-/** A proposed change: what it does, and the second person's decision. */
+/** The page of a proposed mandate change: its effects and the approver's decision. */
 export const ChangePage = () => {
   const { changeId } = route.useParams();
   const answer = useApiQuery('GET /v1/mandates/changes/{changeId}', { path: { changeId } });

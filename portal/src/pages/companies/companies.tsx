@@ -18,7 +18,7 @@ import './companies.css';
 
 type Found = ResponseOf<'POST /v1/mandates/search'>;
 
-/** Finds companies and people. The text is not put in the address, because it may be a CPF. */
+/** Searches companies and people. The search text stays out of the URL, because it may be a CPF. */
 export const CompaniesPage = () => {
   const { may } = useDesk();
   const isClient = useIsClient();

@@ -22,7 +22,7 @@ import './companies.css';
 
 const route = getRouteApi('/empresas/$cnpj');
 
-/** One company: who may sign what, what lapses, and the records behind that. */
+/** A company's page: who may sign what, what expires soon, and the underlying records. */
 export const CompanyPage = () => {
   const { cnpj } = route.useParams();
   const { dia } = route.useSearch();
@@ -277,7 +277,7 @@ const History = ({
   useEffect(() => setTyped(dia ?? isoDay(new Date())), [dia]);
   const choose = (value: string): void => {
     setTyped(value);
-    // A year that is still being typed is no day to ask for.
+    // Do not query while the year is only partly typed.
     if (value >= '1900')
       void navigate({ search: value === isoDay(new Date()) ? {} : { dia: value }, replace: true });
   };

@@ -9,7 +9,10 @@ import type {
 import { count, date, document, money } from '../../format.ts';
 import { upperFirst } from '../../words/words.ts';
 
-/** A mandate in Portuguese. Every field has words: whoever approves a change must see all of it. */
+/**
+ * Display names by key. This file describes a mandate in Portuguese, covering every field, because an
+ * approver must see the whole change.
+ */
 
 export type Names = Readonly<Record<string, string>>;
 
@@ -21,7 +24,7 @@ const given = (parts: readonly (string | false | undefined)[]): string[] =>
   parts.filter((part) => typeof part === 'string');
 const cited = (reference: string | undefined) => reference && `documento ${reference.slice(7, 15)}`;
 
-/** Names by key and by CPF or CNPJ. */
+/** Adds the names of a company's people, keyed by CPF or CNPJ, to `names`. */
 export const namesWith = (names: Names, { people = [] }: Pick<MandateCompany, 'people'>): Names => ({
   ...names,
   ...Object.fromEntries(people.map(({ cpf, cnpj, name }) => [cpf ?? cnpj, name])),
@@ -55,7 +58,7 @@ const scopeWords = (
     products && `no produto ${and.format(products)}`,
   ]);
 
-/** What limits or qualifies one entry, apart from its role and term. */
+/** Describes a representative's limits and restrictions, other than role and term. */
 export const limitWords = (entry: MandateRepresentative, names: Names): string[] => {
   const {
     upTo,
@@ -220,7 +223,7 @@ const valueWords = (value: unknown): string => {
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
 };
 
-/** One side of a difference. */
+/** Describes the old or the new value of a changed item. */
 export const itemWords = (section: string | null, item: Record<string, unknown>, names: Names): string => {
   if (section === 'people') return personWords(item as MandateRepresentative, names);
   if (section === 'rules') return ruleWords(item as MandateRule, names);
@@ -235,7 +238,7 @@ type Act = Pick<SigningRow, 'power' | 'channel' | 'product' | 'amount'>;
 export const allButWords = (powers: readonly string[], names: Names): string =>
   `Todos os atos${powers.length > 0 ? `, exceto ${named(powers, names)}` : ''}`;
 
-/** `rest` describes the powers that have no row of their own. */
+/** Describes an act. `rest` is the label for the powers that have no row of their own. */
 export const actWords = (act: Act, rest: string, names: Names): string =>
   given([
     act.power === null ? rest : (names[act.power] ?? act.power),

@@ -25,7 +25,7 @@ const peopleWords = (people: readonly string[], one: string, many: string): stri
   return [`${and.format(named)} ${people.length === 1 ? one : many}`];
 };
 
-/** Who gains and who loses the power to sign, with what the lint found. */
+/** Shows who gains and who loses signing power, and the lint findings. */
 export const Impact = ({
   preview: { name, differences, gains, loses, acts, findings, isWhole, represents },
   word = name,
@@ -76,7 +76,7 @@ const Warnings = ({ findings }: Pick<MandatePreview, 'findings'>) => {
   );
 };
 
-/** All of what a change does to one record. */
+/** Shows every effect of a proposed change on one record. */
 export const RecordPreview = ({ preview, names }: { preview: MandatePreview; names: Names }) => {
   const { acts, differences } = preview;
   const known = { ...preview.names, ...names };
@@ -141,7 +141,10 @@ export const RecordPreview = ({ preview, names }: { preview: MandatePreview; nam
   );
 };
 
-/** A phone shows no column titles. */
+/**
+ * A cell of gained or lost signer combinations. It repeats its label on phones, where column titles are
+ * hidden.
+ */
 const Side = ({ label, sets }: { label: string; sets: readonly string[][] }) =>
   sets.length > 0 && (
     <>

@@ -18,7 +18,7 @@ import {
   ruleRow,
 } from './record-form.ts';
 
-/** Where the company stands in the request. */
+/** JSON pointer of the company in the request body. */
 export const recordPointer = '/records/companies/0';
 
 type Props = { form: RecordForm; change: (part: Partial<RecordForm>) => void; names: Names };
@@ -89,7 +89,7 @@ export const PeopleFields = ({ form, change, names }: Props) => (
       const field = fieldsOf(row, edit, `${recordPointer}/people/${index}`);
       const { suspended, ...stored } = row.stored;
       const afterTerm = afterTermOf(row);
-      // The list below already says it, unless the extension has a last day.
+      // The "Depois dessa data" field already shows the extension, so repeat it only if it has an end date.
       const extension = afterTerm !== 'leaves' && stored.afterTermUntil ? afterTerm : undefined;
       const kept = {
         ...stored,

@@ -18,7 +18,7 @@ export type PersonRow = Row<
   MandateRepresentative,
   'cpf' | 'name' | 'email' | 'role' | 'from' | 'until' | 'upTo'
 > & {
-  /** What the user chose for the time after the term; absent: nothing yet. */
+  /** The user's choice for after the term ends. Undefined until they choose. */
   readonly afterTerm?: AfterTerm;
 };
 export type AfterTerm = NonNullable<MandateRepresentative['afterTerm']> | 'leaves';
@@ -105,13 +105,16 @@ export const rolesOf = ({ people }: RecordForm): string[] => [
 
 const optional = (text: string): string | undefined => text.trim() || undefined;
 
-/** What is not an amount in Portuguese is sent with its currency sign, so that the API refuses it at its field. */
+/**
+ * Converts a Brazilian amount to the API's format. Invalid text is sent with a currency sign, so that the API
+ * rejects that field.
+ */
 const reaisOf = (text: string): string | undefined => {
   const cents = centsOf(text);
   return optional(text) && (cents === null ? `R$ ${text}` : (cents / 100).toFixed(2));
 };
 
-/** A role that is required twice needs the sum of both numbers. */
+/** Converts an alternative to signer counts per role. If a role is listed twice, its counts are added. */
 const signersOf = (
   { requires }: Alternative,
   firstRole: string,
@@ -156,7 +159,10 @@ const ruleOf = (
         addsSigners: kind === 'addsSigners' || undefined,
       };
 
-/** Moving the last day to today or earlier, or bringing it forward, is a dismissal unless the user says otherwise. */
+/**
+ * Returns what happens after a person's term. Shortening the term, or ending it today or earlier, counts as a
+ * dismissal unless the user chooses otherwise.
+ */
 export const afterTermOf = ({ stored, until, afterTerm }: PersonRow): AfterTerm => {
   if (until === '') return 'leaves';
   const isDismissal = until !== stored.until && (until <= isoDay(new Date()) || until < (stored.until ?? ''));
@@ -180,11 +186,14 @@ const personOf = (row: PersonRow): MandateRepresentative => {
   };
 };
 
-/** An empty list stays absent if it was, so that an untouched form equals what is stored. */
+/**
+ * Returns undefined for an empty list that was absent before, so that an untouched form equals the stored
+ * record.
+ */
 const listOf = <Item>(items: Item[], stored: unknown): Item[] | undefined =>
   items.length > 0 || stored ? items : undefined;
 
-/** The record that the form stands for. */
+/** Converts the form to a company record. */
 export const recordOf = (form: RecordForm): MandateCompany => {
   const { stored, cnpj, name, isActive } = form;
   const approvals = form.approvals.map((row) => ({

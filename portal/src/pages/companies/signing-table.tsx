@@ -12,7 +12,7 @@ const outcomes = {
   nobody: { tone: 'bad', word: 'Ninguém pode assinar' },
 } as const;
 
-/** Combinations, of which any one is enough. */
+/** Lists signer combinations, any one of which is sufficient. */
 export const Combinations = ({
   sets,
   total = sets.length,
@@ -20,7 +20,7 @@ export const Combinations = ({
 }: {
   sets: readonly string[][];
   total?: number;
-  /** Other combinations precede these. */
+  /** True if this list continues another, so its first item also starts with "ou". */
   continues?: boolean;
 }) => (
   <ul>
@@ -49,7 +49,7 @@ const Signers = ({ outcome, combinations, total, conditional, needs }: SigningRo
     <StateWord tone={outcomes[outcome].tone}>{outcomes[outcome].word}</StateWord>
   );
 
-/** Who may sign what, up to how much, with whom. */
+/** The table of signer combinations by act and amount. */
 export const SigningTable = ({ signing, names }: Pick<CompanyMandate, 'signing' | 'names'>) => (
   <Table
     label="Quem assina"

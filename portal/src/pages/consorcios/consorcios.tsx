@@ -25,7 +25,10 @@ import { ResultPanel } from './result-panel.tsx';
 import { type ConsorcioPlan, initialForm, reais, requestOf, type SimulationForm } from './simulation.ts';
 import './consorcios.css';
 
-/** What a salesperson shows to a client: the wish on the left, what it costs a month always beside it. */
+/**
+ * The consórcio simulator for salespeople: the client's criteria on the left, the monthly instalment on the
+ * right.
+ */
 export const ConsorciosPage = () => {
   const { state: wish, setState } = useDraft<SimulationForm>('consorcio', () => initialForm);
   const change = (part: Partial<SimulationForm>): void => setState({ ...wish, ...part });
@@ -69,7 +72,7 @@ const ways = [
 const WishFields = ({ wish, change }: Fields) => {
   const { data } = useApiQuery('GET /v1/consorcios/planos', { query: { limit: 500 } });
   const segments = [...new Set(data?.items.map(({ segmento }) => segmento))].toSorted();
-  // Another wish looks for the plan anew.
+  // Changing a search criterion clears the selected plan.
   const field = fieldsOf(wish, (part) => change({ ...part, plan: null }));
   return (
     <div className="wish">
@@ -143,10 +146,10 @@ const BidFields = ({ wish, change }: Fields) => {
   );
 };
 
-/** So many plans are told; the wish is made narrower to see others. */
+/** Maximum number of plans listed. The user narrows the criteria to see others. */
 const maxPlans = 12;
 
-/** All that fits the wish, the best first; a click simulates another one. */
+/** Lists the plans that match the criteria, best first. Clicking a plan simulates it. */
 const Plans = ({ wish, found, change }: Fields & { found: ConsorcioSimulation | undefined }) => {
   const { body } = requestOf({ ...wish, plan: null });
   const { credito, parcela, segmento, prazo } = body ?? {};
@@ -160,7 +163,7 @@ const Plans = ({ wish, found, change }: Fields & { found: ConsorcioSimulation | 
   return (
     <Section title="Planos à venda">
       <Waiting for="Carregando os planos" while={isLoading} />
-      {/* The result says it where the base does not answer at all. */}
+      {/* The result panel already reports an unavailable database. */}
       {error && error.type !== 'unavailable' && <ProblemNotice problem={error} retry={refetch} />}
       {data?.items.length === 0 && (
         <p className="soft">Nenhum grupo vende isto hoje. Tente outro valor ou um prazo maior.</p>
@@ -195,7 +198,7 @@ const Plans = ({ wish, found, change }: Fields & { found: ConsorcioSimulation | 
   );
 };
 
-/** From the numbers on a member's contract to their quota. */
+/** Opens a member's quota by the group and quota numbers on their contract. */
 const FindQuota = () => {
   const navigate = useNavigate();
   const [group, setGroup] = useState('');

@@ -2,7 +2,7 @@ import type { ConsorcioQuota } from '../../../../src/client/openapi.ts';
 import { counted, date } from '../../format.ts';
 import { reais } from './simulation.ts';
 
-/** Where a quota stands, the worst first. */
+/** Returns a quota's status label: overdue, else awarded, else up to date. */
 export const quotaWords = ({
   emAtraso,
   contemplacao,

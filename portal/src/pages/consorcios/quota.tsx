@@ -11,7 +11,7 @@ import { percentage, reais } from './simulation.ts';
 
 const route = getRouteApi('/consorcios/$grupo/$cota');
 
-/** One quota: what is paid and what is owed, and whether it was contemplated. */
+/** A quota's page: the amounts paid and outstanding, and whether the credit has been awarded. */
 export const QuotaPage = () => {
   const path = route.useParams();
   const quota = useApiQuery('GET /v1/consorcios/cotas/{grupo}/{cota}', { path });

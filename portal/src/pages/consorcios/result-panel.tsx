@@ -10,7 +10,7 @@ import { Facts, Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { percentage, reais, summaryOf } from './simulation.ts';
 
-/** What it costs a month, of what that is made, and what the index and a bid make of it. */
+/** Shows the monthly instalment, its breakdown, and the effects of indexation and of a bid. */
 export const ResultPanel = ({
   found,
   problem,
@@ -20,7 +20,7 @@ export const ResultPanel = ({
   found: ConsorcioSimulation | undefined;
   problem: ApiProblem | null;
   retry: () => unknown;
-  /** The wish has changed since. */
+  /** True if the form has changed since this result was computed. */
   isOld: boolean;
 }) => {
   if (problem || !found)

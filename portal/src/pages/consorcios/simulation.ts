@@ -11,18 +11,21 @@ export type ConsorcioPlan = ConsorcioPlans['items'][number];
 /** What the salesperson has entered, as the text of each field. */
 export type SimulationForm = {
   readonly segment: string;
-  /** Whether `value` is what it must buy, or what the client can pay a month. */
+  /** Whether `value` is the credit needed or the monthly instalment that the client can afford. */
   readonly by: 'credito' | 'parcela';
   readonly value: string;
   readonly months: string;
-  /** Assumed change of the price in a year; empty: as in the last twelve months. */
+  /** Assumed yearly price adjustment, in percent. If empty, that of the last twelve months is used. */
   readonly change: string;
   readonly hasBid: boolean;
-  /** Percentages of the credit: paid by the client, and taken from the credit itself. */
+  /**
+   * The bid, as percentages of the credit: `own` is paid by the client, `embedded` is deducted from the
+   * credit.
+   */
   readonly own: string;
   readonly embedded: string;
   readonly bidMonth: string;
-  /** The plan that was picked from the list; null: the one that fits best. */
+  /** The plan picked from the list, or null to use the best match. */
   readonly plan: { readonly group: string; readonly credit: string } | null;
 };
 
@@ -39,15 +42,18 @@ export const initialForm: SimulationForm = {
   plan: null,
 };
 
-/** Text of an amount as the API has it, `30000.00`, as people write it: `R$ 30.000,00`. */
+/** Formats an API amount: `30000.00` becomes `R$ 30.000,00`. */
 export const reais = (text: string): string => money(Math.round(Number(text) * 100));
 
 const shareFormat = new Intl.NumberFormat('pt-BR', { maximumFractionDigits: 2 });
 
-/** A percentage as the API has it, `17.0000`: `17%`. */
+/** Formats an API percentage: `17.0000` becomes `17%`. */
 export const percentage = (text: string): string => `${shareFormat.format(Number(text))}%`;
 
-/** A percentage as people write it, `12,5` or `12,5%`, for the API: `12.5`. null: it is none from 0 to 100. */
+/**
+ * Parses a typed percentage (`12,5` or `12,5%`) into the API's format (`12.5`). Returns null unless it is a
+ * number from 0 to 100.
+ */
 export const percentageOf = (text: string): string | null => {
   const [, whole, fraction = ''] = /^\s*(\d{1,3})(?:,(\d{1,4}))?\s*%?\s*$/.exec(text) ?? [];
   if (whole === undefined || Number(`${whole}.${fraction}`) > 100) return null;
@@ -59,12 +65,14 @@ const monthsOf = (text: string): number | null => {
   return months >= 1 && months <= 240 ? months : null;
 };
 
-/** The wish as the API takes it, or what is wrong with it, by the field that it belongs to. */
+/** Converts the form to a simulation request, or returns its validation errors by field. */
 export const requestOf = (
   wish: SimulationForm,
 ): { body?: NewConsorcioSimulation; violations: Violation[] } => {
   const violations: Violation[] = [];
-  /** What the field says; undefined where it is empty or wrong. */
+  /**
+   * Parses a field. Returns undefined if it is empty or invalid, and records a violation if it is invalid.
+   */
   const read = <Value>(
     pointer: string,
     text: string,
@@ -105,7 +113,7 @@ export const requestOf = (
   };
 };
 
-/** The simulation as a message to the client. */
+/** Formats the simulation as a text message for the client. */
 export const summaryOf = (found: ConsorcioSimulation): string => {
   const { lance, reajuste } = found;
   return [

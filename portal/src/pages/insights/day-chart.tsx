@@ -4,7 +4,10 @@ import { count, shortDate } from '../../format.ts';
 import { axis, tooltip } from '../../styles/charts.ts';
 import { everyDay } from './days.ts';
 
-/** Orders by day, those without quorum at the bottom, where their height can be compared. */
+/**
+ * Stacked bar chart of orders per day. Orders without quorum are at the bottom, so that their heights are
+ * easy to compare.
+ */
 export const DayChart = ({
   period,
   days,

@@ -1,6 +1,9 @@
 import type { OrderGroup } from '../../../../src/client/openapi.ts';
 
-/** Every day of the period: one without orders is a gap that can be seen, not one that is left out. */
+/**
+ * Returns the counts of every day in the period, with zeros for days without orders so that the chart shows
+ * the gap.
+ */
 export const everyDay = (
   { from, to }: { from: string; to: string },
   found: readonly Pick<OrderGroup, 'key' | 'quorum' | 'noQuorum'>[],

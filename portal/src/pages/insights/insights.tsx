@@ -21,7 +21,10 @@ import './insights.css';
 
 const route = getRouteApi('/indicadores');
 
-/** How the desk is used and what it decides: from a falling share of quorum to the orders behind it. */
+/**
+ * The dashboard of order volumes and outcomes, with a drill-down from each reason for no quorum to its
+ * orders.
+ */
 export const InsightsPage = () => {
   const search = route.useSearch();
   const navigate = route.useNavigate();

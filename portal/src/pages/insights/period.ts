@@ -7,7 +7,7 @@ export const periods = [
   { value: '365', name: 'Últimos 12 meses' },
 ] as const;
 
-/** The first and the last day of a period that ends today, both of it. */
+/** Returns the first and last day, inclusive, of a period that ends today. */
 export const periodOf = (days: string | undefined, now = new Date()): { from: string; to: string } => {
   const known = periods.find(({ value }) => value === days)?.value ?? '30';
   return { from: isoDay(new Date(now.getTime() - (Number(known) - 1) * 86_400_000)), to: isoDay(now) };
@@ -21,10 +21,13 @@ const share = new Intl.NumberFormat('pt-BR', {
 const points = new Intl.NumberFormat('pt-BR', { maximumFractionDigits: 1 });
 const whole = new Intl.NumberFormat('pt-BR', { style: 'percent', maximumFractionDigits: 0 });
 
-/** `0.823` is `82,3%`; what nothing was decided of has none. */
+/** Formats a share: `0.823` becomes `82,3%`, and null becomes a dash. */
 export const percent = (value: number | null): string => (value === null ? '–' : share.format(value));
 
-/** How many more or fewer than before: `8% a mais`. null: there were none to compare with. */
+/**
+ * Describes the relative change from the previous period: `8% a mais`. Returns null if the previous value was
+ * zero.
+ */
 export const growth = (now: number, before: number): string | null => {
   if (before === 0) return null;
   const change = now / before - 1;
@@ -32,7 +35,7 @@ export const growth = (now: number, before: number): string | null => {
   return `${whole.format(Math.abs(change))} a ${change > 0 ? 'mais' : 'menos'}`;
 };
 
-/** How a share moved, in percentage points: `queda de 1,2 ponto`. */
+/** Describes the change of a share in percentage points: `queda de 1,2 ponto`. */
 export const movement = (
   now: number | null,
   before: number | null,

@@ -12,7 +12,7 @@ import { percent } from './period.ts';
 
 type Reason = NonNullable<Query<'GET /v1/orders'>['failureReason']>;
 
-/** One reason for there being no quorum: how much of it there is, and the newest orders behind it. */
+/** The panel for one reason for no quorum: its count, its share and its newest orders. */
 export const ReasonPanel = ({
   reason,
   orders,
@@ -23,7 +23,7 @@ export const ReasonPanel = ({
 }: {
   reason: string;
   orders: number;
-  /** Its share of the orders without quorum, 0 to 1. */
+  /** This reason's share of the orders without quorum, from 0 to 1. */
   ofAll: number;
   period: { from: string; to: string };
   areaId: string | undefined;

@@ -7,7 +7,7 @@ import { isFor, type LabCase, nameIn } from './case.ts';
 export type LabRule = QuorumInput['rules'][number];
 type Combination = NonNullable<LabRule['alternatives']>[number];
 
-/** The values that a rule is for; `toCents` null: all that are greater. */
+/** Returns the inclusive amount range of a rule. `toCents` is null if there is no upper limit. */
 const bandOf = ({ band }: LabRule): { fromCents: number; toCents: number | null } => ({
   fromCents: band?.minCents ?? 0,
   toCents: band?.maxCents == null ? null : band.maxCents - 1,
@@ -21,7 +21,7 @@ export type ShownRule = {
   readonly rule: LabRule;
   readonly band: string;
   readonly toCents: number | null;
-  /** What is said of it beside its band. */
+  /** The note shown next to the rule's amount range. */
   readonly note: string;
 };
 
@@ -33,7 +33,7 @@ const bandWords = (fromCents: number, toCents: number | null): string => {
     : `De ${limitMoney(fromCents - 1)} a ${limitMoney(toCents)}`;
 };
 
-/** The rules by value, the smallest first. */
+/** Returns the case's rules, sorted by ascending amount. */
 export const rulesOf = ({ input: { rules, act, at }, amountCents }: LabCase): ShownRule[] =>
   rules
     .map((rule) => ({ rule, ...bandOf(rule) }))
@@ -54,7 +54,7 @@ const changeRules = (state: LabCase, rules: LabRule[]): LabCase => ({
   input: { ...state.input, rules },
 });
 
-/** The case with a rule that ends at another value; one that began there begins where it ends now. */
+/** Changes a rule's upper limit. A rule that started at the old limit moves to the new one. */
 export const withEnd = (state: LabCase, changed: LabRule, toCents: number | null): LabCase => {
   const before = changed.band?.maxCents;
   const end = toCents === null ? null : toCents + 1;
@@ -69,7 +69,7 @@ export const withEnd = (state: LabCase, changed: LabRule, toCents: number | null
   );
 };
 
-/** The case with one more rule: from where the last one ends, or for every value. */
+/** Adds a rule that starts at the highest upper limit, or covers all amounts if there is none. */
 export const withNewRule = (state: LabCase): LabCase => {
   const { rules, groups, act } = state.input;
   const minCents = Math.max(0, ...rules.map(({ band }) => band?.maxCents ?? 0));
@@ -90,7 +90,7 @@ export const withoutRule = (state: LabCase, { id }: LabRule): LabCase =>
     state.input.rules.filter((rule) => rule.id !== id),
   );
 
-/** What an alternative asks for beside people of groups. */
+/** Describes an alternative's conditions other than the number of signers per group. */
 const noteOf = (
   { counting, mandatory = [], notTogether = [], excludesRequester, needs = [] }: Combination,
   nameOf: (id: string) => string,
@@ -117,7 +117,7 @@ export const sentencesOf = ({ alternatives = [] }: LabRule, state: LabCase): Alt
     note: noteOf(alternative, (id) => nameIn(state, id)),
   }));
 
-/** The case with the sentences of a rule as they were edited; what they don't say of it stays. */
+/** Applies edited sentences to a rule, preserving the fields that the sentences do not cover. */
 export const withSentences = (
   state: LabCase,
   changed: LabRule,

@@ -9,7 +9,7 @@ import { personReason } from '../../words/words.ts';
 
 type Person = QuorumInput['people'][number];
 
-/** Whose rules are tried out, and for orders of which area and platform. */
+/** The company whose rules are loaded, with the area and platform that they were loaded for. */
 export type LabCompany = {
   readonly document: string;
   readonly name: string;
@@ -17,19 +17,19 @@ export type LabCompany = {
   readonly platform: string;
 };
 
-/** A case as the engine takes it (`docs/quorum-contract.md`), with what one tries out in it. */
+/** A laboratory case: the quorum engine's input (`docs/quorum-contract.md`) plus the user's overrides. */
 export type LabCase = {
   readonly amountCents: number;
-  /** Names people by ids alone. */
+  /** The engine's input. It identifies people by id only. */
   readonly input: QuorumInput;
   readonly names: Readonly<Record<string, string>>;
-  /** Who may sign or not because one tries it out, whatever is on record. */
+  /** Overrides of whether a person may sign, by id. They take precedence over the record. */
   readonly switched: Readonly<Record<string, boolean>>;
-  /** null: made up. */
+  /** The loaded company, or null for a fictitious case. */
   readonly company: LabCompany | null;
 };
 
-/** What a person of the case is called; whom nobody has named has a number. */
+/** Returns a person's display name, or `Pessoa <id>` if they have none. */
 export const nameIn = ({ names }: Pick<LabCase, 'names'>, id: string): string => names[id] ?? `Pessoa ${id}`;
 
 const requires = (id: string, ...needs: [group: string, min: number][]) => ({
@@ -39,7 +39,7 @@ const requires = (id: string, ...needs: [group: string, min: number][]) => ({
 
 const rule = { version: 1, coverage: 'complete', power: 'sign' } as const;
 
-/** What the page begins with: small enough to be understood at a glance, and close to no quorum. */
+/** The initial case: small enough to understand at a glance, and on the edge of having a quorum. */
 export const example: LabCase = {
   amountCents: 24_000_000,
   names: { 1: 'Alma', 2: 'Breno', 3: 'Ivo', 4: 'Lia' },
@@ -47,7 +47,7 @@ export const example: LabCase = {
   company: null,
   input: {
     version: 2,
-    // Nothing in it ever ends.
+    // Any date works, because nothing in the example expires.
     at: '2026-01-01T00:00:00Z',
     act: { power: 'sign', amountCents: null, channel: 'portal' },
     requiresChannelAccess: false,
@@ -80,7 +80,10 @@ export const example: LabCase = {
   },
 };
 
-/** The rules of a company as a case. Its people get numbers: their lasting ids belong into no link. */
+/**
+ * Converts a company's rules to a case. People are renumbered so that their permanent ids never appear in a
+ * shared link.
+ */
 export const caseOf = (
   { document, name, input, people }: CompanyRules,
   { areaId, platform }: Pick<LabCompany, 'areaId' | 'platform'>,
@@ -99,13 +102,16 @@ export const caseOf = (
   };
 };
 
-/** Acts of an area whose signers its partners know; for the others each order says who signs. */
+/**
+ * Returns an area's acts whose signers are looked up at partners. For other acts, each order declares its
+ * signers.
+ */
 export const knownActs = ({ powers }: AreaStandards): AreaStandards['powers'] =>
   powers.filter(({ consultsPowers }) => consultsPowers);
 
 type Scope = { powers?: string[]; channels?: string[]; products?: string[] };
 
-/** Whether something holds for an act: an absent or empty list matches any. */
+/** Whether a scope covers an act. An absent or empty list matches everything. */
 export const isFor = (
   { powers, channels, products }: Scope,
   { power, channel, product }: QuorumInput['act'],
@@ -117,7 +123,9 @@ export const isFor = (
 const limitsOf = ({ reservations = [] }: Pick<Person, 'reservations'>, act: QuorumInput['act']): number[] =>
   reservations.flatMap((one) => (one.kind === 'value_limit' && isFor(one, act) ? [one.maxCents] : []));
 
-/** The values up to which nothing changes: where a rule or somebody's limit ends. */
+/**
+ * Returns the amounts at which the verdict can change: the limits of rules and of people, in ascending order.
+ */
 export const edgesOf = ({ input: { act, rules, people, groups } }: LabCase): number[] => {
   const bands = rules.flatMap(({ band }) => [band?.minCents, band?.maxCents]);
   const holders = [...people, ...groups.flatMap(({ members }) => members)];
@@ -131,14 +139,14 @@ export const edgesOf = ({ input: { act, rules, people, groups } }: LabCase): num
 /** An operator who may act in any channel. */
 const operator = { active: true, accountAccess: true };
 
-/** Whom nothing holds back but limits of value. */
+/** Returns the person with every impediment removed except amount limits. */
 const freed = ({ id, reservations = [] }: Person): Person => ({
   id,
   operator,
   reservations: reservations.filter(({ kind }) => kind === 'value_limit'),
 });
 
-/** What the engine is asked about the case at a value; names stay here. */
+/** Builds the engine's input for an amount, with the user's overrides applied. Names are not included. */
 export const inputOf = ({ input, switched }: LabCase, amountCents: number): QuorumInput => ({
   ...input,
   act: { ...input.act, amountCents },
@@ -161,21 +169,21 @@ export type Decision = Exclude<QuorumBatchDecisions['decisions'][number], { erro
 export const namesOf = (state: LabCase): Record<string, string> =>
   Object.fromEntries(state.input.people.map(({ id }) => [id, nameIn(state, id)]));
 
-/** A person of the case as one sees them. */
+/** A person of the case, prepared for display. */
 export type LabPerson = {
   readonly id: string;
   readonly name: string;
   readonly groups: readonly string[];
-  /** Signs up to this value; null: any. */
+  /** The highest amount that the person may sign, or null if unlimited. */
   readonly limitCents: number | null;
   readonly isOn: boolean;
-  /** Why not, in words. */
+  /** Display text that explains why the person cannot sign. */
   readonly why: string;
 };
 
 const isLimit = ({ code }: { code: string }): boolean => code === 'value_limit' || code === 'period_limit';
 
-/** What is on record against a person signing at any value, as the engine has found it. */
+/** Describes the impediments that the engine found for a person, excluding amount limits. */
 const impediments = (id: string, { people, memberships = [] }: Decision): string[] => {
   const own = people.find((person) => person.id === id)?.reasons ?? [];
   const terms = memberships.filter(({ person }) => person === id);
@@ -222,7 +230,7 @@ export const withLimit = (state: LabCase, id: string, cents: number | null): Lab
     }),
   );
 
-/** The case with the person in this group alone; null: in none. */
+/** Makes `chosen` the person's only group. If it is null, removes the person from all groups. */
 export const inGroup = (state: LabCase, id: string, chosen: string | null): LabCase => ({
   ...state,
   input: {
@@ -247,7 +255,9 @@ export const withNewPerson = (state: LabCase): LabCase => {
 export const withoutPerson = (state: LabCase, id: string): LabCase =>
   changePeople(inGroup(state, id, null), (people) => people.filter((person) => person.id !== id));
 
-/** Whether a rule or another's mandate names the person, who then can only be switched off. */
+/**
+ * Whether a rule or a delegation references the person. Such a person can be switched off but not removed.
+ */
 export const isNamed = ({ input: { rules, groups } }: LabCase, id: string): boolean =>
   groups.some(({ members }) => members.some(({ source }) => source?.person === id)) ||
   rules.some(({ alternatives = [] }) =>
@@ -274,7 +284,9 @@ const mending = {
   confirm_membership: 'Confirmar o mandato de',
 } as const;
 
-/** A step to quorum in words: what is to be done for one person, or that several are to be freed. */
+/**
+ * Describes a step towards quorum: the specific fix if there is one repair, otherwise the people to unblock.
+ */
 export const stepWords = (state: LabCase, repairs: readonly Repair[]): string => {
   const [first] = repairs;
   const who = together([...new Set(repairs.map(({ person }) => nameIn(state, person)))]);
@@ -290,7 +302,10 @@ export const stepWords = (state: LabCase, repairs: readonly Repair[]): string =>
   return `${kind ? lifting[kind] : 'Liberar'} ${who}`;
 };
 
-/** The case after a step to quorum was taken: who has to be repaired signs, and this value too. */
+/**
+ * Applies a step towards quorum: switches on each repaired person, and removes their limit if it is below the
+ * amount.
+ */
 export const repaired = (state: LabCase, repairs: readonly Repair[]): LabCase =>
   [...new Set(repairs.map(({ person }) => person))].reduce((before, id) => {
     const freeOf = before.input.people.find((person) => person.id === id);
@@ -300,15 +315,19 @@ export const repaired = (state: LabCase, repairs: readonly Repair[]): LabCase =>
     return { ...after, switched: { ...after.switched, [id]: true } };
   }, state);
 
-/** The case as the end of an address, which no server sees; without names of people and of the company. */
+/**
+ * Encodes the case as a URL fragment, which is never sent to a server. The company and people's names are
+ * left out.
+ */
 export const toFragment = (state: LabCase): string =>
   encodeURIComponent(JSON.stringify({ ...state, names: {}, company: null }));
 
-/** What `toFragment` wrote; null where it is anything else. */
+/** Parses a fragment written by `toFragment`. Returns null if it is malformed. */
 export const fromFragment = (fragment: string): LabCase | null => {
   try {
     const found = JSON.parse(decodeURIComponent(fragment.replace(/^#/, ''))) as LabCase;
-    // Whatever a link says goes to the engine, which refuses what is no case, and onto the page as text.
+    // These calls throw on a malformed case. No more checks are needed: the engine validates its input, and
+    // the page renders it only as text.
     edgesOf(found);
     peopleOf(found, undefined);
     return Number.isSafeInteger(found.amountCents) ? found : null;

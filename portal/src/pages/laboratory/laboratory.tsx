@@ -34,7 +34,7 @@ import { ResultPanel } from './result-panel.tsx';
 import { Rules } from './rules.tsx';
 import './laboratory.css';
 
-/** What the engine answers about the case: at its value, and up to which values there is a quorum or none. */
+/** Fetches the engine's verdicts for the case's amount and for each amount band. */
 const useVerdicts = (state: LabCase) => {
   const [asked] = useDebouncedValue(state, 150);
   const edges = edgesOf(asked);
@@ -73,7 +73,9 @@ const useVerdicts = (state: LabCase) => {
   };
 };
 
-/** Tries out who may sign what: people, limits and rules on the left, what they lead to on the right. */
+/**
+ * The quorum laboratory: editable people, limits and rules on the left, the resulting verdict on the right.
+ */
 export const LaboratoryPage = () => {
   const { may } = useDesk();
   const draft = useDraft<LabCase>('quórum', () => example);
@@ -81,7 +83,7 @@ export const LaboratoryPage = () => {
   const state = shared ?? draft.state;
   const { company, amountCents, input } = state;
   const change = (changed: LabCase): void => {
-    // A case that came by link is one's own as soon as it is changed.
+    // The first edit turns a case opened from a link into the user's own draft.
     if (shared) window.history.replaceState(window.history.state, '', window.location.pathname);
     setShared(null);
     draft.setState(changed);
@@ -136,7 +138,7 @@ export const LaboratoryPage = () => {
 
 const tones = { quorum: 'good', no_quorum: 'bad', undetermined: 'off' } as const;
 
-/** The value of the act, over a track that shows for every value whether there is a quorum. */
+/** The amount slider, over a track that shows which amounts have a quorum. */
 const Amount = ({
   cents,
   most,
@@ -146,10 +148,10 @@ const Amount = ({
 }: {
   cents: number;
   most: number;
-  /** Up to which value there is a quorum, or none; named where a rule ends. */
+  /** Each band's upper limit and verdict. `isNamed` labels the limits at which a rule ends. */
   bands: readonly { cents: number; verdict: keyof typeof tones; isNamed: boolean }[];
   onChange: (cents: number) => void;
-  /** Beside it. */
+  /** Controls shown next to the amount. */
   children: ReactNode;
 }) => (
   <div className="amount">

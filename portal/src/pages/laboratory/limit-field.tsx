@@ -4,7 +4,7 @@ import { MoneyField } from '../../parts/field.tsx';
 
 const textOf = (cents: number | null): string => (cents === null ? '' : amount(cents));
 
-/** An amount while it is written: what is no amount yet changes nothing. Empty is none. */
+/** An amount field that ignores incomplete input while the user types. Empty means no limit. */
 export const LimitField = ({
   cents,
   label = 'Assina até',
@@ -19,7 +19,7 @@ export const LimitField = ({
     <MoneyField
       label={label}
       placeholder="sem limite"
-      // What changed the amount elsewhere shows here, too.
+      // If the amount was changed elsewhere, show the new amount instead of the typed text.
       value={written.cents === cents ? written.text : textOf(cents)}
       onChange={(text) => {
         const found = text.trim() === '' ? null : (centsOf(text) ?? cents);

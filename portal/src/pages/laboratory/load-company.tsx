@@ -27,7 +27,7 @@ const loadRules = async (
   change(caseOf(found, { areaId, platform }, amountCents));
 };
 
-/** Puts a company's people, groups and rules into the laboratory. */
+/** A button that loads a company's people, groups and rules into the laboratory. */
 export const LoadCompany = (load: Load) => {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -40,7 +40,7 @@ export const LoadCompany = (load: Load) => {
   );
 };
 
-/** Companies by name, as far as they have an order, and any company by its whole CNPJ. */
+/** Finds companies by name if they have an order, and any company by its full CNPJ. */
 const useCompanies = (text: string) => {
   const [asked] = useDebouncedValue(text.trim(), 150);
   const cnpj = plainDocument(asked);
@@ -62,7 +62,7 @@ const CompanyDialog = ({ onClose, ...load }: Load & { onClose: () => void }) => 
   const { choices } = useAreas();
   const [text, setText] = useState('');
   const { companies, error, isMissing } = useCompanies(text);
-  // As its newest order was for; else for the first that there is.
+  // Use the area, act and platform of the company's latest order, or else the first available ones.
   const choose = useAction(async (document: string) => {
     const { last } = await call('GET /v1/companies/{cnpj}', { path: { cnpj: document } });
     const areaId = last?.areaId ?? choices[0]?.value ?? '';
@@ -115,7 +115,7 @@ const CompanyDialog = ({ onClose, ...load }: Load & { onClose: () => void }) => 
   );
 };
 
-/** What would be signed: another act has other rules, so they are asked for anew. */
+/** Selects the act to sign. Rules depend on the act, so a change reloads them. */
 export const CompanyAct = ({ company, power, ...load }: Load & { company: LabCompany; power: string }) => {
   const { call } = useDesk();
   const { areaId } = company;

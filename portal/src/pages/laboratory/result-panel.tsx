@@ -7,7 +7,7 @@ import { StateWord, Verdict } from '../../parts/state.tsx';
 import { together } from '../../words/decision.ts';
 import { type Decision, type LabCase, nameIn, repaired, stepWords } from './case.ts';
 
-/** So many combinations are named; the rest are counted. */
+/** Maximum number of signer combinations listed. The heading gives the total. */
 const maxNamed = 8;
 
 const verdicts = {
@@ -26,13 +26,13 @@ export const ResultPanel = ({
   isOld,
   change,
 }: {
-  /** What the answer is about. */
+  /** The case that the decision was computed for. */
   asked: LabCase;
   decision: Decision | undefined;
   presentation: Presentation | undefined;
-  /** The next smaller value with quorum. */
+  /** The highest lower amount that has a quorum. */
   lowerCents: number | undefined;
-  /** Above it no rule says who signs. */
+  /** The amount above which no rule applies. */
   uncoveredCents: number | undefined;
   isOld: boolean;
   change: (state: LabCase) => void;
@@ -40,7 +40,7 @@ export const ResultPanel = ({
   if (!decision || !presentation) return <Panel label="Resposta">{null}</Panel>;
   const name = (id: string): string => nameIn(state, id);
   const { verdict, headline, details, validity, combinations, combinationsTotal } = presentation;
-  // No repair of people lifts a prohibition.
+  // If the act is forbidden, no change to people can produce a quorum.
   const nearest = decision.reasons.includes('forbidden') ? [] : decision.nearest;
   const steps = nearest.length + (lowerCents === undefined ? 0 : 1);
   return (

@@ -16,7 +16,7 @@ import {
 } from './case-rules.ts';
 import { LimitField } from './limit-field.tsx';
 
-/** The rules by value, each in sentences that one edits. */
+/** Lists the rules by amount, as editable sentences. */
 export const Rules = ({ state, change }: { state: LabCase; change: (state: LabCase) => void }) => (
   <Section title="Regras" aside={<AddButton onClick={() => change(withNewRule(state))}>Regra</AddButton>}>
     <div className="lab-rules">

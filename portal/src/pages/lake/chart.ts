@@ -2,14 +2,14 @@ import type { LakeAnswer } from '../../../../src/client/openapi.ts';
 
 export const isNumeric = (type: string): boolean => /int|decimal|double|float|real|numeric/i.test(type);
 
-/** Lines that can be told apart. */
+/** Maximum number of series that stay distinguishable in a chart. */
 const maxSeries = 6;
 
-/** A place of the axis, with the values of the series by their names. */
+/** One position on the x-axis, with the value of each series by name. */
 type Point = { axis: string; [series: string]: number | string };
 
 export type Chart = {
-  /** What it shows, of which columns: `com_quorum por mes`. */
+  /** The title, built from the column names: `com_quorum por mes`. */
   readonly title: string;
   readonly isTime: boolean;
   readonly series: readonly string[];
@@ -17,8 +17,9 @@ export type Chart = {
 };
 
 /**
- * A simple chart of an answer: over its first date, else its first text. Where there is another text, it tells lines of the
- * last number apart; else each number has a line. null: there is nothing to draw.
+ * Derives a chart from a query result. The x-axis is the first date column, or else the first non-numeric
+ * one. If there is another non-numeric column, it splits the last numeric column into series; otherwise each
+ * numeric column is a series. Returns null if there is nothing to draw.
  */
 export const chartOf = ({ columns, rows }: LakeAnswer): Chart | null => {
   const all = columns.map(({ name, type }, at) => ({ name, type, at }));

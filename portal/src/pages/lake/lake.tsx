@@ -25,7 +25,7 @@ const ResultChart = lazy(() => import('./result-chart.tsx'));
 
 const maxRows = 1_000;
 
-/** The tables of the lake, a question to them in SQL, and what the chosen table holds. */
+/** The lake page: the list of tables, a SQL editor, and the details of the selected table. */
 export const LakePage = () => {
   const { call } = useDesk();
   const { tabela } = route.useSearch();
@@ -35,7 +35,7 @@ export const LakePage = () => {
   const ask = useAction(async () => {
     setAnswer(await call('POST /v1/sql', { body: { sql, maxRows } }));
   });
-  /** Where the cursor is, as somebody types it there. */
+  /** Inserts text at the cursor. In an empty editor, wraps it in a SELECT statement. */
   const insert = (text: string): void => {
     const { selectionStart: at = sql.length, selectionEnd: end = at } = editor.current ?? {};
     setSql(sql.trim() === '' ? `SELECT * FROM ${text} LIMIT 100` : sql.slice(0, at) + text + sql.slice(end));
@@ -84,7 +84,7 @@ const shapes = [
   { value: 'both', label: 'Ambos' },
 ];
 
-/** The answer as a table, and as a chart where it has what one needs. */
+/** Shows a query result as a table, and as a chart if its columns allow one. */
 const Result = ({ answer, isOld }: { answer: LakeAnswer; isOld: boolean }) => {
   const [shape, setShape] = useState('both');
   const chart = useMemo(() => chartOf(answer), [answer]);
@@ -103,7 +103,7 @@ const Result = ({ answer, isOld }: { answer: LakeAnswer; isOld: boolean }) => {
   );
 };
 
-/** What the first part of a table's name says of it; those come first that answer most questions. */
+/** Labels of the lake's layers (the first part of a table name), most useful layer first. */
 const layers: Record<string, string> = { gold: 'refinadas', silver: 'conferidas', bronze: 'como chegaram' };
 
 const layerOf = (table: string): string => table.split('.')[0] ?? '';

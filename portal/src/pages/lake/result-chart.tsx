@@ -23,7 +23,10 @@ const colours = [
 
 const number = new Intl.NumberFormat('pt-BR', { maximumFractionDigits: 3 });
 
-/** Lines over time, bars over anything else. The table beside it has the same for who does not see it. */
+/**
+ * Draws lines for a time axis and bars otherwise. Screen readers use the result table, which has the same
+ * data.
+ */
 const ResultChart = ({ chart: { title, isTime, series, points } }: { chart: Chart }) => (
   <figure aria-label={title}>
     <figcaption>
@@ -56,7 +59,7 @@ const ResultChart = ({ chart: { title, isTime, series, points } }: { chart: Char
             isTime ? (
               <Line
                 key={name}
-                // A name may have a point in it, which Recharts takes for a path.
+                // Use a function, because Recharts would read a dot in a string key as a path.
                 dataKey={(point) => point[name]}
                 name={name}
                 stroke={colours[at] ?? ''}

@@ -1,11 +1,11 @@
 import type { LakeAnswer } from '../../../../src/client/openapi.ts';
 import { isNumeric } from './chart.ts';
 
-/** A value as an engineer reads it: exactly, without the formats that are for people. */
+/** Formats a cell exactly, without locale formatting. */
 const textOf = (value: unknown): string =>
   value === null ? 'NULL' : typeof value === 'object' ? JSON.stringify(value) : String(value);
 
-/** More rows than these are slow to lay out, and nobody reads them here: a report has them all. */
+/** Maximum number of rows rendered, because more are slow to lay out. A report gives the full result. */
 const maxShown = 500;
 
 export const ResultTable = ({ answer: { columns, rows } }: { answer: LakeAnswer }) => (

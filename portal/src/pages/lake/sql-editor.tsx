@@ -1,7 +1,7 @@
 import type { Ref } from 'react';
 import { tokensOf } from './sql-tokens.ts';
 
-/** A field for SQL. What one types is transparent; the same in colours lies below it. */
+/** A SQL editor with syntax highlighting: a transparent textarea over a coloured copy of its text. */
 export const SqlEditor = ({
   ref,
   sql,
@@ -18,7 +18,7 @@ export const SqlEditor = ({
           {text}
         </span>
       ))}
-      {/* A last line that is empty has its height too. */}
+      {/* Gives an empty last line its height. */}
       {'\n'}
     </pre>
     <textarea

@@ -12,7 +12,7 @@ const token = new RegExp(
 
 const kinds: readonly Kind[] = ['comment', 'text', 'number', 'word'];
 
-/** The parts of a query, each with what it is; put together they are the query. */
+/** Splits SQL into tokens for highlighting. Concatenated, the tokens equal the input. */
 export const tokensOf = (sql: string): { kind: Kind; text: string; at: number }[] => {
   const found: { kind: Kind; text: string; at: number }[] = [];
   let at = 0;

@@ -13,7 +13,7 @@ const readers = {
   administrators: 'administradores',
 } as const;
 
-/** What a table holds, who may read it, and its versions, which can be put into the query. */
+/** Shows a table's columns, who may read it, and its versions, which can be inserted into the query. */
 export const TablePanel = ({ table, insert }: { table: string; insert: (text: string) => void }) => (
   <Panel label="Tabela" title={table} narrow>
     <QueryResult to={useApiQuery('GET /v1/tables/{table}', { path: { table } })}>

@@ -14,7 +14,7 @@ export const states: Record<Migration['phase'], { tone: Tone; word: string }> = 
   rolled_back: { tone: 'off', word: 'Desfeita' },
 };
 
-/** What can be claimed of a migration now; only a certificate says that everything arrived. */
+/** Describes a migration's status. It says that all rows arrived only if there is a certificate. */
 export const claimOf = ({
   state,
   phase,

@@ -15,7 +15,10 @@ import './migrations.css';
 
 const route = getRouteApi('/migracao');
 
-/** What moves here from another database, and what was proven of it. It is run and switched by command. */
+/**
+ * Shows the progress and verification of a database migration. The page is read-only: migrations and cutovers
+ * run from the CLI.
+ */
 export const MigrationPage = () => {
   const search = route.useSearch();
   const navigate = route.useNavigate();
@@ -119,7 +122,7 @@ const Losses = ({ losses }: { losses: Migration['losses'] }) => (
   </Section>
 );
 
-/** So many tables are told at first: the largest. */
+/** Maximum number of tables listed, largest first. */
 const maxTables = 50;
 
 const Tables = ({ tables }: { tables: Migration['tables'] }) => (

@@ -23,7 +23,10 @@ const outcome = {
 
 const outcomeOf = (decision: CreditDecision) => outcome[decision.outcome];
 
-/** Why one decision fell as it did; without one, the newest and a search by application. */
+/**
+ * Explains the selected credit decision. If none is selected, lists the newest ones with a search by
+ * application.
+ */
 export const DecisionPanel = ({
   model,
   decisionId,
@@ -156,7 +159,10 @@ const referralOutcomes = [
   { value: 'changed', name: 'Aprovar' },
 ] as const;
 
-/** A person looks at it again: asked for by whoever serves the company, answered by who is responsible for the model. */
+/**
+ * Human review of a credit decision. Staff with `models:decide` request it, and staff with `models:write`
+ * answer it.
+ */
 const Review = ({ decision: { decisionId, review, referred } }: { decision: CreditDecision }) => {
   const { call, may } = useDesk();
   const [text, setText] = useState('');

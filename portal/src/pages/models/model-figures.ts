@@ -3,14 +3,19 @@ import { severities } from '../../words/severity.ts';
 
 type Month = CreditModel['figures'][number];
 
-/** A month of a line. `estimated` is only where nothing is known yet, and at the last known month, where it begins. */
+/**
+ * One month of a chart line. `estimated` is set from the last known month on, so that the dotted line joins
+ * the solid one.
+ */
 export type Point = {
   readonly month: string;
   readonly known: number | null;
   readonly estimated: number | null;
 };
 
-/** A line that goes on, dotted, with what was expected once outcomes are not ripe. */
+/**
+ * Builds a chart line of known values, continued with expected values for months whose outcomes are immature.
+ */
 export const lineOf = (
   figures: readonly Month[],
   known: (month: Month) => number | null | undefined,
@@ -24,7 +29,7 @@ export const lineOf = (
   }));
 };
 
-/** The newest month that is known. */
+/** Returns the latest month that has a known value. */
 export const newest = (line: readonly Point[]): { month: string; value: number } | null => {
   const found = line.findLast(({ known }) => known !== null);
   return found && found.known !== null ? { month: found.month, value: found.known } : null;
@@ -32,20 +37,20 @@ export const newest = (line: readonly Point[]): { month: string; value: number }
 
 const monthFormat = new Intl.DateTimeFormat('pt-BR', { month: 'short', timeZone: 'UTC' });
 
-/** `2026-05-01`: `mai/26`. */
+/** Formats a month: `2026-05-01` becomes `mai/26`. */
 export const monthName = (iso: string): string =>
   `${monthFormat.format(new Date(`${iso.slice(0, 10)}T00:00:00Z`)).replace('.', '')}/${iso.slice(2, 4)}`;
 
-/** `0.7851` with three places: `0,785`. */
+/** Formats a number with fixed decimals: `0.7851` with three places becomes `0,785`. */
 export const decimal = (value: number | null | undefined, places: number): string =>
   value === null || value === undefined
     ? '–'
     : value.toLocaleString('pt-BR', { minimumFractionDigits: places, maximumFractionDigits: places });
 
-/** KS is told in points of a hundred. */
+/** Formats the KS statistic on a scale of 0 to 100. */
 export const ks = (value: number | null | undefined): string => decimal(value && value * 100, 1);
 
-/** The most serious first. */
+/** Titles of the model alerts, most serious first. */
 const alertTitles = [
   ['auc', 'O modelo separa bons e maus pagadores pior do que devia'],
   ['default_rate', 'A inadimplência não é a que o modelo esperava'],
@@ -55,7 +60,7 @@ const alertTitles = [
   ['portfolio', 'Os números da carteira mudaram'],
 ] as const;
 
-/** What is wrong with a model, the worst first, or that nothing is. */
+/** Returns a model's health status, titled after its most serious alert. */
 export const modelWords = ({
   alerts,
   measuredAt,

@@ -17,7 +17,7 @@ import './models.css';
 
 const route = getRouteApi('/modelos/$model');
 
-/** Whether a model still decides as it should, who could take its place, and why one decision fell as it did. */
+/** A credit model's page: monitoring figures, versions, and the explanation of individual decisions. */
 export const ModelPage = () => {
   const { model } = route.useParams();
   const { decisao } = route.useSearch();
@@ -165,7 +165,7 @@ const LiveDecisions = ({ live: { months, recent } }: { live: NonNullable<CreditM
   </>
 );
 
-/** What of the applications is no longer as it was when the model learned, the most changed first. */
+/** Shows each variable's drift since training, highest PSI first. */
 const Drift = ({ title, drift }: { title: string } & Pick<CreditModel, 'drift'>) => (
   <Section title={title} aside={<small>desde o treino</small>}>
     <Table

@@ -10,7 +10,7 @@ import { useDesk } from '../../session/session.tsx';
 import { severities } from '../../words/severity.ts';
 import './models.css';
 
-/** The models that decide on credit, and the decisions that wait for a person to look at them again. */
+/** Lists the credit models, and the decisions that await human review. */
 export const ModelsPage = () => {
   const { may } = useDesk();
   return (

@@ -2,7 +2,10 @@ import { Line, LineChart, ReferenceLine, ResponsiveContainer, XAxis, YAxis } fro
 import { axis } from '../../styles/charts.ts';
 import { monthName, newest, type Point } from './model-figures.ts';
 
-/** One figure by month: the newest in words, its line below. Known is solid, expected is dotted, a limit is dashed. */
+/**
+ * A monthly chart of one metric, under its latest value. Known values are solid, expected values dotted, and
+ * the limit dashed.
+ */
 export const MonthChart = ({
   name,
   line,
@@ -13,7 +16,7 @@ export const MonthChart = ({
   name: string;
   line: readonly Point[];
   limit?: number | undefined;
-  /** Beside the name: what it is compared with. */
+  /** A short note shown next to the name, such as the limit or the denominator. */
   about?: string | undefined;
   words: (value: number) => string;
 }) => {

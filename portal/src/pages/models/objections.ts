@@ -54,5 +54,5 @@ const patterns: Patterns = [
   ],
 ];
 
-/** An objection in words; one that is not known here is shown as the API says it. */
+/** Translates an objection into Portuguese. An unrecognised one is returned unchanged. */
 export const objectionWords = (objection: string): string => translated(patterns, objection) ?? objection;

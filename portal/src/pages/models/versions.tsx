@@ -17,7 +17,9 @@ import { objectionWords } from './objections.ts';
 
 type Version = CreditModelVersions['items'][number];
 
-/** What was learned, what the gate has against it, and the ways to have another version decide. */
+/**
+ * Lists a model's versions and whether each passes the promotion gate, with buttons to promote or roll back.
+ */
 export const Versions = ({ model: { model, champion } }: { model: CreditModel }) => {
   const { may } = useDesk();
   const [next, setNext] = useState<Version | 'before'>();
@@ -95,7 +97,7 @@ export const Versions = ({ model: { model, champion } }: { model: CreditModel })
   );
 };
 
-/** Never at once: says what the gate has against the version, and asks why it shall decide. */
+/** Confirms a promotion or rollback: shows the gate's objections and requires a reason. */
 const Change = ({
   model,
   version,
@@ -103,14 +105,15 @@ const Change = ({
   close,
 }: {
   model: string;
-  /** Absent: the one that decided before. */
+  /** The version to promote, or undefined to roll back to the previous champion. */
   version: Version | undefined;
   champion: number | undefined;
   close: () => void;
 }) => {
   const { call } = useDesk();
   const [reason, setReason] = useState('');
-  // As the person saw it: sent again after a lost answer, a request to go back changes nothing more.
+  // Send the champion that the user saw, so that retrying a rollback after a lost response does not roll back
+  // twice.
   const [seen] = useState(champion);
   const [despiteObjections, setDespite] = useState(false);
   const objections = version?.objections ?? [];

@@ -20,7 +20,10 @@ import {
   rulesRequest,
 } from './form.ts';
 
-/** The usual clauses that an order can declare, and the rules that the API makes of those chosen in the form. */
+/**
+ * Loads the clause templates that an order can declare, and the rules that the API generates from the
+ * selected ones.
+ */
 export const useClauses = (state: NewOrderState, isDeclared: boolean) => {
   const { call } = useDesk();
   const listed = useApiQuery('GET /v1/quorum/templates', { when: isDeclared });
@@ -47,7 +50,7 @@ export const useClauses = (state: NewOrderState, isDeclared: boolean) => {
 
 export type Clauses = ReturnType<typeof useClauses>;
 
-/** Which clause says who signs for each company, and who could sign by it. */
+/** Fields to choose each company's signing clause, with a preview of who could sign under it. */
 export const ClauseFields = ({
   state,
   clauses: { templates, made, failed },
@@ -149,7 +152,7 @@ const rangeWords = (range: QuorumRules['signers'][number]['range']): string => {
     : `Acima de ${money(minCents - 1)}, até ${money(maxCents - 1)}`;
 };
 
-/** So many combinations are named; the rest are counted. */
+/** Maximum number of signer combinations listed. The rest are only counted. */
 const maxNamed = 5;
 
 const Signers = ({ rules, state }: { rules: QuorumRules; state: NewOrderState }) => (

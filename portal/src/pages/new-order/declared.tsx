@@ -6,7 +6,10 @@ import { ClauseFields, type Clauses } from './clause.tsx';
 import { Part } from './fields.tsx';
 import { companiesOf, type NewOrderState } from './form.ts';
 
-/** Where the area does not consult powers for the act: who represents each company, and by which clause they sign. */
+/**
+ * Fields for each company's representatives and signing clause, used if the area does not look up powers for
+ * the act.
+ */
 export const DeclaredSigning = ({
   state,
   most,

@@ -12,13 +12,13 @@ import './new-order.css';
 
 type Fields = {
   state: NewOrderState;
-  /** Absent until they are loaded. */
+  /** The area's parameters, or undefined while they load. */
   standards: AreaStandards | undefined;
   change: (part: Partial<NewOrderState>) => void;
   field: ReturnType<typeof fieldsOf<NewOrderState>>;
 };
 
-/** A part of the form: its name on the left, what is filled in on the right. */
+/** A form section, with its title on the left and its fields on the right. */
 export const Part = ({ title, children }: { title: string; children: ReactNode }) => (
   <fieldset className="part">
     <legend>{title}</legend>
@@ -40,7 +40,7 @@ export const AreaField = ({
     pointer="/areaId"
     value={state.areaId}
     onChange={(areaId) => change({ areaId, platform: '', signatureMethod: '', power: '' })}
-    // The list may be from before the desk had learnt what the area is called.
+    // The area list may have been fetched before the server knew this area's name.
     options={areas.choices.map((one) =>
       one.value === standards?.areaId ? { ...one, name: standards.name } : one,
     )}
@@ -50,7 +50,7 @@ export const AreaField = ({
 
 const partyTypes = { company: 'Empresa', person: 'Pessoa' } as const;
 
-/** One who signs or guarantees: by CNPJ or CPF. */
+/** The CNPJ or CPF field of a requester or guarantor. */
 const PartyField = ({
   pointer,
   party,
@@ -125,7 +125,7 @@ export const PowerField = ({ state, standards, field }: Fields) => (
   />
 );
 
-/** What an amount that somebody wrote in another way is taken for: `125000` are no cents. */
+/** Returns a hint that shows how an unformatted amount is read: `125000` means reais, not cents. */
 const readAmount = (text: string): string | undefined => {
   const cents = centsOf(text);
   return cents === null || amount(cents) === text.trim() ? undefined : money(cents);
@@ -160,7 +160,7 @@ export const Guarantors = ({
   change,
   parties,
 }: Fields & {
-  /** As the simulation found them. */
+  /** The parties that the simulation returned, used to show their names. */
   parties: readonly OrderParty[];
 }) => {
   const { min, max } = standards?.guarantors ?? { min: 0, max: 0 };
@@ -202,7 +202,7 @@ export const Guarantors = ({
   );
 };
 
-/** What few orders need, folded away; open where something stands in it. */
+/** Rarely needed fields, collapsed unless one of them has a value. */
 export const MoreFields = ({ state, standards, field }: Fields) => (
   <Part title="Mais opções">
     <details className="fold plain" open={state.requestedBy !== '' || state.callbackUrl !== ''}>

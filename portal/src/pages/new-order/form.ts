@@ -15,7 +15,7 @@ export type PartyState = { readonly id: number; readonly type: PartyType; readon
 
 export type RepresentativeState = {
   readonly id: number;
-  /** Document of the company, as it is written in the form; empty: the requester. */
+  /** CNPJ of the represented company, as typed. Empty means the requester. */
   readonly party: string;
   readonly document: string;
   readonly name: string;
@@ -23,15 +23,15 @@ export type RepresentativeState = {
   readonly phone: string;
 };
 
-/** The clause that says who signs for a company, with what was filled in for its parameters, by their names. */
+/** A company's signing clause: the template and the values of its parameters, by name. */
 export type ClauseState = {
   readonly template: string;
-  /** Ids of representatives. */
+  /** The ids of the selected representatives, by parameter name. */
   readonly people: Readonly<Record<string, readonly number[]>>;
   readonly numbers: Readonly<Record<string, string>>;
 };
 
-/** The form as it is filled in: texts as the person wrote them. */
+/** The new-order form's state, with each field's text as typed. */
 export type NewOrderState = {
   readonly areaId: string;
   readonly platform: string;
@@ -44,7 +44,7 @@ export type NewOrderState = {
   readonly requester: PartyState;
   readonly guarantors: readonly PartyState[];
   readonly representatives: readonly RepresentativeState[];
-  /** By the company's document. */
+  /** The signing clauses, by company CNPJ. */
   readonly clauses: Readonly<Record<string, ClauseState>>;
 };
 
@@ -68,7 +68,10 @@ type Copied = Pick<
   'areaId' | 'platform' | 'signatureMethod' | 'power' | 'amountCents' | 'requester' | 'guarantors'
 >;
 
-/** The form for another order like this one. Its contract is left out: a contract has an order of its own. */
+/**
+ * Returns a form prefilled from an order. The contract is not copied, because each contract has its own
+ * order.
+ */
 export const copyOf = (order: Copied): NewOrderState => ({
   ...emptyOrder(order.areaId),
   platform: order.platform,
@@ -87,8 +90,8 @@ const partyText = ({ type, document }: { type: PartyType; document: string }): s
   type === 'company' ? written(document) : document;
 
 /**
- * The newest of some orders that the form would repeat: open or decided, for the same company, act and amount, and for no
- * other contract.
+ * Finds the newest order that the form would duplicate: one that is open or decided, has the same requester,
+ * act and amount, and is not for a different contract.
  */
 export const repeatedBy = (
   { requester, power, amount: value, contractId }: NewOrderState,
@@ -105,7 +108,10 @@ export const repeatedBy = (
   );
 };
 
-/** What is only one choice is chosen, and what the last order had is taken over; neither replaces a choice. */
+/**
+ * Fills in the platform, method and act if the user has not chosen them: with the only option, or else with
+ * the last order's value.
+ */
 export const filledIn = (
   state: NewOrderState,
   standards: AreaStandards | undefined,
@@ -126,11 +132,11 @@ export const filledIn = (
   };
 };
 
-/** Whether a document is all written; whether it is a right one is for the API to say. */
+/** Whether a CPF or CNPJ has its full length. The API validates it. */
 const isWhole = ({ type, document }: PartyState): boolean =>
   plainDocument(document).length === (type === 'company' ? 14 : 11);
 
-/** What is still to be filled in before there can be an answer about quorum, in words. */
+/** Returns the Portuguese names of the fields that must still be filled in before a simulation. */
 export const missingOf = (state: NewOrderState, standards: AreaStandards | undefined): string[] => {
   if (!standards) return [state.areaId ? 'o cadastro da área' : 'a área'];
   const { requester, guarantors, power, amount: value, platform, signatureMethod } = state;
@@ -145,7 +151,7 @@ export const missingOf = (state: NewOrderState, standards: AreaStandards | undef
   ].filter((one) => one !== false);
 };
 
-/** The companies of the order, in its order, by their documents without punctuation. */
+/** Returns the unpunctuated CNPJs of the order's companies, requester first. */
 export const companiesOf = ({ requester, guarantors }: NewOrderState): string[] => [
   ...new Set(
     [requester, ...guarantors].flatMap(({ type, document }) => {
@@ -162,29 +168,38 @@ export const declaresSigning = (state: NewOrderState, standards: AreaStandards |
 
 type OrderBody = Body<'POST /v1/orders'>;
 
-/** Who represents a company, by its document. */
+/** Returns the representatives of the company with this CNPJ. */
 export const representativesOf = (state: NewOrderState, company: string): RepresentativeState[] =>
   state.representatives.filter(({ party }) => (plainDocument(party) || companiesOf(state)[0]) === company);
 
 type Parameter = QuorumTemplate['parameters'][number];
 
-/** Parameters whose people are chosen; the people of an only one are all representatives of the company. */
+/**
+ * Returns the parameters for which the user picks people. If a template has only one people parameter, it
+ * gets all of the company's representatives.
+ */
 export const choicesOf = ({ parameters }: QuorumTemplate): Parameter[] => {
   const ofPeople = parameters.filter(({ kind }) => kind === 'people');
   return ofPeople.length > 1 ? ofPeople : [];
 };
 
-/** The text in the field of a number. How many sign is at first what is usual; an amount is never guessed. */
+/**
+ * Returns the text of a numeric parameter's field. A count defaults to the template's example; an amount has
+ * no default.
+ */
 export const numberText = ({ numbers }: ClauseState, { name, kind, example }: Parameter): string =>
   numbers[name] ?? (kind === 'count' ? String(example) : '');
 
-/** The API sees a representative's id in the form in place of the CPF. */
+/** The id sent to the API for a representative, so that the CPF is not needed. */
 const personId = ({ id }: RepresentativeState): string => `r${id}`;
 
 export const representativeOf = (state: NewOrderState, person: string): RepresentativeState | undefined =>
   state.representatives.find((one) => personId(one) === person);
 
-/** What makes the rules of a company's clause; null while something in it is not filled in. */
+/**
+ * Builds the request that generates the rules of a company's clause. Returns null while the clause is
+ * incomplete.
+ */
 export const rulesRequest = (
   state: NewOrderState,
   company: string,
@@ -217,8 +232,8 @@ export const rulesRequest = (
 export type GeneratedRules = Readonly<Record<string, QuorumRules>>;
 
 /**
- * The request that the form stands for. The API checks all of it and tells everything that is wrong at once; only
- * what can't be said in a request is told here: an amount that is none.
+ * Converts the form to an order request. The API does the validation; only an unparsable amount, which a
+ * request cannot express, is reported here.
  */
 export const orderBody = (
   state: NewOrderState,
@@ -249,7 +264,10 @@ const partyOf = ({ type, document }: PartyState): OrderBody['requester'] => ({
   document: plainDocument(document),
 });
 
-/** A company whose clause is not filled in has no rules, which the API refuses together with all else that is wrong. */
+/**
+ * Builds the declared representatives and rules. A company with an incomplete clause gets no rules, which the
+ * API reports with the other violations.
+ */
 const declared = (
   state: NewOrderState,
   made: GeneratedRules,

@@ -27,7 +27,7 @@ import { SimulationPanel } from './simulation-panel.tsx';
 
 const route = getRouteApi('/ordens/nova');
 
-/** The form, and always beside it whether there would be a quorum. */
+/** The new-order form, with a live quorum simulation next to it. */
 export const NewOrderPage = () => {
   const { cnpj, como } = route.useSearch();
   const draft = useDraft<NewOrderState>(`nova ${como ?? cnpj ?? ''}`, () => ({
@@ -40,11 +40,11 @@ export const NewOrderPage = () => {
   const last = company?.last ?? mine.data?.items[0];
   const { areas, areaId, standards } = useArea(state.areaId || last?.areaId);
   const filled = filledIn({ ...state, areaId }, standards.data, last);
-  // What was filled in stays as it is from the moment on in which it is the company's.
+  // Once the company is known, an edit also saves the prefilled values, so that they no longer change.
   const change = (part: Partial<NewOrderState>): void =>
     draft.setState({ ...(company ? filled : { ...state, areaId }), ...part });
   useCopy(como, draft);
-  // One begins with the CNPJ; on a phone that would open the keyboard over the page.
+  // Focus the CNPJ field, except on phones, where the keyboard would cover the page.
   useEffect(() => {
     if (!window.matchMedia('(width >= 800px)').matches) return;
     window.document.getElementById(fieldId('/requester/document'))?.focus();
@@ -93,7 +93,7 @@ export const NewOrderPage = () => {
   );
 };
 
-/** Takes over another order's data, once, unless the copy was already being worked on. */
+/** Copies another order's data into the form once, unless a draft of the copy was restored. */
 const useCopy = (
   orderKey: string | undefined,
   { setState, wasRestored }: { setState: (state: NewOrderState) => void; wasRestored: boolean },

@@ -4,10 +4,10 @@ import { useApiQuery } from '../../parts/api-query.ts';
 import { StateWord } from '../../parts/state.tsx';
 import { type NewOrderState, repeatedBy } from './form.ts';
 
-/** An order from before is seldom meant to be the same. */
+/** How many days back to look for a duplicate. An older match is rarely the same order. */
 const lately = 7;
 
-/** Says that there is such an order already. Whether another one is meant only the person knows: it can be created all the same. */
+/** Warns that an identical order exists. The user can still create the new one. */
 export const SameOrder = ({ state }: { state: NewOrderState }) => {
   const { requester, power } = state;
   const { data } = useApiQuery('GET /v1/orders', {

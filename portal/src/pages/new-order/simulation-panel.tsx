@@ -19,7 +19,7 @@ const stateOf = ({ waiting, verdict }: Result): State => {
   return verdict === 'quorum' ? { tone: 'good', word: 'Com quórum' } : { tone: 'bad', word: 'Sem quórum' };
 };
 
-/** What happens when the order is created, for the button promises no more than that. */
+/** Describes what will happen if the order is created. The text is shown under the button. */
 const consequence = ({ waiting, verdict, parties }: Result): string => {
   if (waiting?.reason === 'needs_review') return 'A ordem vai para revisão por uma segunda pessoa.';
   if (waiting) return 'A ordem é decidida assim que o parceiro voltar.';
@@ -33,7 +33,7 @@ const consequence = ({ waiting, verdict, parties }: Result): string => {
     : `${together([...new Set(signers)])} ${signers.length > 1 ? 'recebem' : 'recebe'} o pedido de assinatura.`;
 };
 
-/** What to do before there is an answer. */
+/** Tells the user what to fill in or correct before a simulation can run. */
 const advice = ({
   state,
   missing,
@@ -45,7 +45,9 @@ const advice = ({
   return violations.length > 0 ? 'Corrija os campos apontados para ver se há quórum.' : '';
 };
 
-/** Whether there would be a quorum, always in sight; nothing is stored until the order is created. */
+/**
+ * The panel that shows whether the order would have a quorum. Nothing is stored until the order is created.
+ */
 export const SimulationPanel = ({
   result,
   isOld,

@@ -12,36 +12,43 @@ import type { useDraft } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { type GeneratedRules, missingOf, type NewOrderState, orderBody } from './form.ts';
 
-/** After the last change; a simulation asks partners, and half a number is no question. */
+/**
+ * Debounce delay after the last edit. A simulation calls partners, so half-typed values should not trigger
+ * one.
+ */
 const pauseMs = 400;
 
-/** A partner or a desk that did not answer is asked again while the form rests: it is often back at once. */
+/** Interval at which a simulation is retried while a partner or the API is unavailable. */
 const againMs = 5_000;
 
-/** A technical failure, or a desk that is busy, says nothing of the order, and must not keep anyone from sending it. */
+/**
+ * Whether the error is a technical failure or overload. Such errors say nothing about the order and must not
+ * block its creation.
+ */
 const isTechnical = ({ status, type }: ApiProblem): boolean =>
   status === 0 || status >= 500 || type === 'too-much-work' || type === 'rate-limited';
 
 export type Simulated = {
-  /** The newest answer; of an earlier state of the form while `isOld`. */
+  /** The latest simulation result. While `isOld` is true, it belongs to an earlier state of the form. */
   readonly result: Simulation | undefined;
   readonly isOld: boolean;
-  /** What has to be filled in before there can be an answer. */
+  /** The fields that must be filled in before a simulation can run. */
   readonly missing: readonly string[];
-  /** Nobody could tell: the order may be created all the same. */
+  /** A technical failure of the simulation. The order may still be created. */
   readonly failure: ApiProblem | undefined;
-  /** What is wrong with what was filled in, told at its fields. */
+  /** Validation errors, shown at their fields. */
   readonly violations: readonly Violation[];
-  /** The same once the person wanted to create the order: told above the form too. */
+  /** Validation errors from an attempt to create the order, also shown above the form. */
   readonly refused: readonly Violation[];
-  /** The person wanted to create it before the answer was there: it has not been created. */
+  /** True if the user submitted before the simulation finished, so the order has not been created yet. */
   readonly isHeld: boolean;
   readonly create: ReturnType<typeof useAction<[]>>;
 };
 
 /**
- * Simulates what the form stands for whenever it rests, and creates exactly what was simulated: where the form has
- * changed since, it is first simulated anew, and the person sees the answer before anything is stored.
+ * Simulates the form whenever the user stops typing, and creates only an order that was simulated. If the
+ * form has changed since, submitting runs a new simulation first, so that the user sees the result before
+ * anything is stored.
  */
 export const useSimulation = (
   state: NewOrderState,
@@ -87,7 +94,7 @@ export const useSimulation = (
       call('POST /v1/orders', { body, idempotencyKey: keyOf(body) }),
     );
     forget();
-    // The list may be from before the desk had learnt what the area is called.
+    // The area list may have been fetched before the server knew this area's name.
     void queries.invalidateQueries({ queryKey: ['GET /v1/areas'] });
     await navigate({ to: '/ordens/$orderKey', params: { orderKey: placed.orderKey } });
   });

@@ -12,7 +12,7 @@ import { alertSummary } from './operation-words.ts';
 
 type Alert = Operation['alerts'][number];
 
-/** The alerts that stand, the worst first, and who has taken each. */
+/** Lists the open alerts by severity, with who acknowledged each. */
 export const AlertsPanel = ({ operation: { alerts, onCall } }: { operation: Operation }) => (
   <Panel
     label="Alertas"

@@ -48,7 +48,7 @@ const queues: Record<string, string> = {
   model_train: 'Treino de modelos',
 };
 
-/** A queue in words; one that has none keeps its name. */
+/** Returns a queue's display name, or its key if it has none. */
 export const queueName = (queue: string): string => queues[queue] ?? queue;
 
 /** An alert's summary with names in place of the keys of its queue, kind of run and partner. */
@@ -72,7 +72,7 @@ export const alertSummary = ({
 
 export type OperationWords = { tone: Tone; word: string; title: string; detail: string; waiting: number };
 
-/** The one sentence that who is on call reads first: what is wrong, and what it does not touch. */
+/** Builds the headline for the on-call engineer: what is wrong and what is unaffected. */
 export const operationWords = ({
   partners,
   alerts,

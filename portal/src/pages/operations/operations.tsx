@@ -18,7 +18,7 @@ import { operationWords, partnerStates, queueName } from './operation-words.ts';
 import { RunMap } from './run-map.tsx';
 import './operations.css';
 
-/** What is wrong now, since when, and what it does not touch; for who is on call. */
+/** The on-call page: the state of partners, queues and runs, and the open alerts. */
 export const OperationsPage = () => {
   const operation = useApiQuery('GET /v1/operations', { again: () => 2_000 });
   const { data } = operation;
@@ -108,7 +108,7 @@ const queueColumns: readonly Column<Operation['queues'][number]>[] = [
   },
 ];
 
-/** Sends what has stopped on its way again. */
+/** A button that requeues a queue's dead-lettered jobs. */
 const Redrive = ({ queue, dead }: { queue: string; dead: number }) => {
   const { call, may } = useDesk();
   const send = useChange(async () => {

@@ -5,7 +5,10 @@ import { StateWord } from '../../parts/state.tsx';
 
 type Source = Operation['sources'][number];
 
-/** What the ledger calls the windows of a pipeline, which has a name of its own. */
+/**
+ * Label suffixes for the ledger's source names that denote a pipeline's cadence. Such a row is labelled with
+ * the pipeline's name.
+ */
 const cadences: Record<string, string> = {
   full: '',
   daily: '',
@@ -19,7 +22,7 @@ const nameOf = ({ kind, source }: Source): string =>
 const weeks = 6;
 const dayMs = 86_400_000;
 
-/** The days of each week from its Monday on; the last week is the one of `today`. */
+/** Returns the dates of the displayed weeks, Monday first. The last week contains `today`. */
 const weeksUntil = (today: string): string[][] => {
   const end = Date.parse(today);
   const monday = end - ((new Date(end).getUTCDay() + 6) % 7) * dayMs;
@@ -38,11 +41,14 @@ const words: Record<Source['days'][number]['state'], string> = {
   planned: 'planejado',
 };
 
-/** How much of the source's most is in a day, in four steps: what is darker had more rows. */
+/** Returns a day's shade, from 0 to 3, by its row count relative to the source's busiest day. */
 const depth = (rows: number | null, most: number): number =>
   rows === null || most === 0 ? 2 : rows === 0 ? 0 : 1 + Math.round((rows / most) * 2);
 
-/** A row a source, a column a day. Only what is missing has the colour of a state. */
+/**
+ * A heat map of runs, with one row per source and one column per day. Status colours are used only for days
+ * that are not done.
+ */
 export const RunMap = ({ sources, today }: { sources: readonly Source[]; today: string }) => {
   const last = isoDay(new Date(today));
   const shown = weeksUntil(last);

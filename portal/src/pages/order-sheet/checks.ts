@@ -9,10 +9,10 @@ import { useDesk } from '../../session/session.tsx';
 import { emptyOrder, repeatedBy } from '../new-order/form.ts';
 import type { Order } from './sheet.ts';
 
-/** `same`: a recent order that the row would repeat. */
+/** A row's check result. `same` is a recent order that the row would duplicate. */
 export type CheckedRow = CheckedOrders['items'][number] & { readonly same?: OrderSummary | undefined };
 
-/** As in the form for one order. */
+/** How many days back to look for a duplicate, as in the single-order form. */
 const recentDays = 7;
 
 const findSame = async (
@@ -44,7 +44,7 @@ const findSame = async (
 /** Rows per request, so that the first results show while the others are still being checked. */
 const rowsAtOnce = 10;
 
-/** What each order would be. Only rows without a result are sent, so a correction is quick. */
+/** Validates and simulates each order. Only rows without a result are sent, so a correction is quick. */
 export const useChecks = (orders: readonly Order[]) => {
   const { call } = useDesk();
   const [answers, setAnswers] = useState<ReadonlyMap<string, CheckedRow>>(new Map());

@@ -32,13 +32,13 @@ import './order-sheet.css';
 type Sheet = {
   readonly common: NewOrderState;
   readonly rows: readonly Row[];
-  /** Rows beyond the limit. */
+  /** Number of rows dropped for exceeding the limit. */
   readonly excess?: number;
 };
 
 const emptySheet: Sheet = { common: emptyOrder(''), rows: [emptyRow(1)] };
 
-/** Many orders at once: pasted or uploaded, each with what it would be, corrected in place, and created together. */
+/** The bulk order page: rows are pasted or uploaded, simulated, corrected in place, and created together. */
 export const OrderSheetPage = () => {
   const { call } = useDesk();
   const navigate = useNavigate();

@@ -17,7 +17,7 @@ import { Reading } from './reading.tsx';
 import { edited, emptyRow, isFilled, type Row } from './sheet.ts';
 import type { useSource } from './source.ts';
 
-/** The rows as a sheet of their own: what is pasted into any cell, and is more than one, becomes rows. */
+/** The editable table of orders. Several cells pasted into any field are imported as rows. */
 export const Rows = ({
   rows,
   found,
@@ -27,7 +27,7 @@ export const Rows = ({
   reader,
 }: {
   rows: readonly Row[];
-  /** What each row that is filled in would be; null: it can't be asked for yet. */
+  /** The check result of each filled row, or null if the rows cannot be checked yet. */
   found: readonly (CheckedRow | undefined)[] | null;
   powers: AreaStandards['powers'];
   change: (rows: readonly Row[]) => void;
@@ -108,7 +108,7 @@ const SheetRow = ({
   remove,
 }: {
   row: Row;
-  /** Its place in the request; -1: it is empty, and in none. */
+  /** The row's index in the request, or -1 if the row is empty and is not sent. */
   at: number;
   found: readonly (CheckedRow | undefined)[] | null;
   repeats: number | undefined;
@@ -152,10 +152,10 @@ const SheetRow = ({
   );
 };
 
-/** Places of a violation that has a field in the row, where it is told. */
+/** JSON pointers whose violations are shown at a field of the row. */
 const inFields = ['/requester/document', '/amountCents', '/contractId', '/power'];
 
-/** What a row would be as an order: whose it is, whether there is a quorum, and what would lead to one. */
+/** Shows a row's simulation: the requester, whether there is a quorum, and the remedies if there is none. */
 const Outcome = ({ row }: { row: CheckedRow | undefined }) => {
   if (!row) return <StateWord tone="run">Simulando</StateWord>;
   const { simulation, violations, same } = row;
@@ -184,10 +184,10 @@ const Outcome = ({ row }: { row: CheckedRow | undefined }) => {
   );
 };
 
-/** Where a row stands before there is an order. */
+/** Returns the status label of a checked row. */
 export const checkedState = ({ simulation, violations }: CheckedRow): State => {
   if (violations.length > 0) return { tone: 'bad', word: 'Corrija a linha' };
-  // A valid row that nobody could simulate is created all the same, and decided when the partner is back.
+  // A valid row that could not be simulated is still created, and is decided once the partner is back.
   if (!simulation) return { tone: 'warn', word: 'Um parceiro não responde' };
   const status = { quorum: 'completed', no_quorum: 'failed', undetermined: 'processing' } as const;
   return orderState({ ...simulation, status: status[simulation.verdict ?? 'undetermined'] });

@@ -12,9 +12,9 @@ export type Row = {
   readonly document: string;
   readonly amount: string;
   readonly contractId: string;
-  /** The act's name; empty for the one that is chosen for all rows. */
+  /** The act's name, or empty to use the act chosen for all rows. */
   readonly act: string;
-  /** Known if the file said so. */
+  /** The document type, if the file stated it. */
   readonly documentType?: ReadRow['documentType'];
   /** Cells of the file that cannot be used. Editing a field clears its problem. */
   readonly problems?: ReadRow['problems'];
@@ -24,7 +24,7 @@ export type Row = {
 
 export type Order = ReturnType<typeof orderBody>;
 
-/** Orders that can be created at once. */
+/** Maximum number of orders per batch. */
 export const maxRows = 100;
 
 export const emptyRow = (id: number): Row => ({ id, document: '', amount: '', contractId: '', act: '' });
@@ -40,7 +40,10 @@ export const edited = (row: Row, change: Partial<Row>): Row => ({
   problems: Object.fromEntries(Object.entries(row.problems ?? {}).filter(([field]) => !(field in change))),
 });
 
-/** The filled rows followed by a file's, which replace those of an earlier reading of it. `leftOut` rows did not fit. */
+/**
+ * Appends a file's rows to the filled rows, replacing those from an earlier read of the same file. `leftOut`
+ * counts the rows over the limit.
+ */
 export const withSheet = (
   before: readonly Row[],
   sheet: Pick<OrderSheet, 'rows' | 'moreRows'>,
@@ -58,7 +61,10 @@ export const withSheet = (
   };
 };
 
-/** A typed document is a CPF if it has eleven digits and the area takes people. Nothing is padded. */
+/**
+ * Returns a row's requester. A typed document is a CPF if it has eleven digits and the area accepts
+ * individuals. No zeros are padded.
+ */
 const requesterOf = (
   { document, documentType }: Row,
   standards: AreaStandards | undefined,
@@ -74,7 +80,10 @@ const pointers = {
   contractId: '/contractId',
 } as const;
 
-/** A single cell can be pasted into its field without passing through the reader. */
+/**
+ * Whether a spreadsheet shortened the number to scientific notation. Checked here too, because a single
+ * pasted cell bypasses the file reader.
+ */
 const isShortened = (text: string): boolean => /^\d([.,]\d{1,9})?E\+[1-9]\d$/.test(text.trim());
 
 const cellViolations = (row: Row): Violation[] =>
@@ -83,7 +92,7 @@ const cellViolations = (row: Row): Violation[] =>
     return problem ? [{ pointer: pointers[field], message: `cell: ${problem}` }] : [];
   });
 
-/** The order that each row stands for, with what keeps it from being sent. */
+/** Converts each row to an order request, with the violations that prevent sending it. */
 export const ordersOf = (
   rows: readonly Row[],
   common: NewOrderState,

@@ -8,7 +8,7 @@ export type ReadOptions = Omit<OrderSheetRequest, 'content'>;
 /** The file or pasted text that was read last. It is kept only until the page is left. */
 export type Source = {
   readonly id: string;
-  /** Undefined for pasted text. */
+  /** The file name, or undefined for pasted text. */
   readonly name: string | undefined;
   readonly content: string;
   readonly options: ReadOptions;
@@ -20,11 +20,13 @@ const maxBytes = 5 * 1024 * 1024;
 const base64Of = async (blob: Blob): Promise<string> =>
   btoa(Array.from(new Uint8Array(await blob.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(''));
 
-/** Has the API read a file or pasted text, and read it again when the person changes an assumption. */
+/**
+ * Sends a file or pasted text to the API for parsing, and again whenever the user changes a parsing option.
+ */
 export const useSource = (onRead: (sheet: OrderSheet, origin: string) => void) => {
   const { call } = useDesk();
   const [source, setSource] = useState<Source>();
-  // The person may edit the form while the file is read.
+  // Use the latest callback, because the user may edit the form while the file is being read.
   const latest = useRef(onRead);
   latest.current = onRead;
   const read = async (next: Omit<Source, 'sheet'>): Promise<void> => {

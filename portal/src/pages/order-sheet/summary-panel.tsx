@@ -27,7 +27,7 @@ const verdictOf = (many: number, wrong: number, repeated: number) => {
   } as const;
 };
 
-/** What all rows together would be, and the one button that creates them. */
+/** Summarises the results of all rows, above the button that creates the orders. */
 export const SummaryPanel = ({
   found,
   many,
@@ -36,7 +36,7 @@ export const SummaryPanel = ({
 }: {
   found: readonly (CheckedRow | undefined)[];
   many: number;
-  /** Rows that repeat another row or a recent order. */
+  /** Number of rows that duplicate another row or a recent order. */
   repeated: number;
   create: ReturnType<typeof useAction<[]>>;
 }) => {

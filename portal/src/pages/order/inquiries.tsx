@@ -4,9 +4,12 @@ import { Section } from '../../parts/section.tsx';
 import { Glyph } from '../../parts/state.tsx';
 import { partnerName } from '../../words/words.ts';
 
-/** While a partner is away: who has answered, who has not, and what happens if it stays away. */
+/**
+ * Shown while a partner is unavailable: which partners have responded, the retries so far, and the order's
+ * deadline.
+ */
 export const Inquiries = ({ order, waiting }: { order: Order; waiting: NonNullable<Order['waiting']> }) => {
-  // The partner that is waited for may have answered, but not with all that is needed.
+  // Exclude the awaited partner, which may have returned only part of the data.
   const answered = new Map(
     order.evidence
       .filter((one) => one.partner !== waiting.partner)

@@ -74,7 +74,10 @@ const Withdraw = ({ order: { orderKey, requester, remindable }, close }: DialogP
   );
 };
 
-/** Asks the source again. Without a quorum the order goes on hold, so the button never ends it. */
+/**
+ * Confirms deciding the order again with current data. If there is no quorum, the order is put on hold
+ * instead of ended.
+ */
 const DecideAgain = ({ order: { orderKey }, close }: DialogProps) => {
   const { call } = useDesk();
   const decide = useChange(async () => {
@@ -82,7 +85,7 @@ const DecideAgain = ({ order: { orderKey }, close }: DialogProps) => {
       path: { orderKey },
       query: { hold: 'true' },
     }).catch((error: unknown) => {
-      // The order now waits for a review or has ended, which its page shows.
+      // A conflict means that the order now awaits review or has ended, which its page shows.
       if (!(error instanceof ApiProblem && error.type === 'conflict')) throw error;
     });
     close();
@@ -105,7 +108,7 @@ const DecideAgain = ({ order: { orderKey }, close }: DialogProps) => {
   );
 };
 
-/** What can be done with an order in its current state. */
+/** The action buttons available in the order's current state. */
 export const OrderActions = ({ order }: { order: Order }) => {
   const { may } = useDesk();
   const [dialog, setDialog] = useState<'cancel' | 'withdraw' | 'decide' | null>(null);

@@ -6,7 +6,7 @@ import { Panel } from '../../parts/page.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { historyOf } from '../../words/history.ts';
 
-/** What an order is, what happened to it, and what a machine or an auditor asks for. */
+/** The side panel with an order's facts, history and technical details. */
 export const OrderPanel = ({ order }: { order: Order }) => {
   const nameOf = useNames();
   const areaName = useAreaNames();

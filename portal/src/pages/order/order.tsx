@@ -28,7 +28,7 @@ export const OrderPage = () => {
     refetch,
   } = useApiQuery('GET /v1/orders/{orderKey}', {
     path: { orderKey },
-    // A change that leaves the order as it was sends no event.
+    // Poll, because a change that leaves the order as it was sends no event.
     again: (answer) => (answer?.hold === 'changed' ? 1_000 : answer && isOpen(answer) ? 15_000 : false),
   });
   const nameOf = useNames();
@@ -89,7 +89,7 @@ export const OrderPage = () => {
   );
 };
 
-/** An order that is not on the desk: of old ones there are reports. */
+/** Shows why an order could not be loaded. If it is archived or not found, offers a report instead. */
 const Elsewhere = ({
   orderKey,
   problem,

@@ -8,7 +8,7 @@ import { type Column, Table } from '../../parts/table.tsx';
 import { remedyText } from '../../words/decision.ts';
 import { partyName, rejectionWords } from '../../words/words.ts';
 
-/** This many combinations get a column each; the rest are listed below. */
+/** Maximum number of signer combinations shown as columns. The rest are listed below the table. */
 const maxOptions = 5;
 
 type Props = { order: Order; party: OrderParty };
@@ -61,7 +61,8 @@ export const PartySection = ({ order, party }: Props) => {
     (text) => text && !isSaid(text.slice(0, -1)),
   );
   if (people.length + reviews.length + unsaid.length === 0) return null;
-  // If one person's fix is enough, it stands in their row; otherwise each remedy gets a row of its own.
+  // If each remedy concerns one person, it is shown in that person's row. Otherwise the remedies get their
+  // own table.
   const isOneEach =
     remedies.length > 0 &&
     remedies.every(({ steps }) => steps.every(({ person }) => person && person === steps[0]?.person));
@@ -102,7 +103,7 @@ export const PartySection = ({ order, party }: Props) => {
   );
 };
 
-/** Everybody, with a column for each combination that may sign. */
+/** The table of a party's people, with a column for each combination that may sign. */
 const Signers = ({ order, party }: Props) => {
   const { people, combinations, combinationsTotal } = party.presentation;
   const options = order.presentation.signable ? combinations.slice(0, maxOptions) : [];

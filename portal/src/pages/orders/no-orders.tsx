@@ -6,7 +6,7 @@ import { useDesk } from '../../session/session.tsx';
 import { archiveAge } from '../../words/archive-age.ts';
 import { archiveSearch, type OrderSearch } from './order-query.ts';
 
-/** An empty list has a next step: the first order, or the archive, where old orders are. */
+/** The empty state of the order list. It suggests creating a first order or searching the archive. */
 export const NoOrders = ({ search }: { search: OrderSearch }) => {
   const { may, settings } = useDesk();
   const isFirst = !Object.values(search).some(Boolean);

@@ -3,7 +3,7 @@ import { plainDocument, startOfDay } from '../../format.ts';
 
 type ListQuery = Query<'GET /v1/orders'>;
 
-/** What the address of the list says: a view, and what is filtered beside it. */
+/** The order list's URL parameters: the view and additional filters. */
 export type OrderSearch = {
   visao?: string;
   busca?: string;
@@ -13,11 +13,11 @@ export type OrderSearch = {
   de?: string;
   ate?: string;
   pagina?: string;
-  /** The order in the panel. */
+  /** The key of the order open in the preview panel. */
   ordem?: string;
 };
 
-/** The views beside "Todas", by their names in the address. */
+/** The built-in views other than "Todas", by their name in the URL. */
 export const views: Readonly<Record<string, { name: string; query: ListQuery }>> = {
   minhas: { name: 'Minhas', query: { mine: 'true' } },
   revisao: { name: 'Em revisão', query: { waiting: 'needs_review' } },
@@ -28,13 +28,13 @@ export const views: Readonly<Record<string, { name: string; query: ListQuery }>>
 
 const filters = ['visao', 'busca', 'area', 'motivo', 'de', 'ate'] as const;
 
-/** Whether two addresses of the list show the same orders, whatever page or order is looked at. */
+/** Whether two sets of URL parameters have the same filters, ignoring the page and the previewed order. */
 export const sameFilters = (one: OrderSearch, other: OrderSearch): boolean =>
   filters.every((name) => (one[name] ?? '') === (other[name] ?? ''));
 
 const pageSize = 25;
 
-/** The question to the API that the address of the list stands for. */
+/** Converts the list's URL parameters to an API query. */
 export const orderQuery = ({ visao, busca, area, motivo, de, ate, pagina }: OrderSearch): ListQuery => ({
   limit: pageSize,
   ...views[visao ?? '']?.query,
@@ -46,7 +46,7 @@ export const orderQuery = ({ visao, busca, area, motivo, de, ate, pagina }: Orde
   cursor: pagina,
 });
 
-/** The report that looks for the same among the archived orders: of a client, of one order, or of the area. */
+/** Returns the report parameters that repeat the search in the archive: by client, by order or by area. */
 export const archiveSearch = ({ busca = '', area }: OrderSearch): Record<string, string | undefined> => {
   const plain = plainDocument(busca);
   if (/^(\d{11}|[0-9A-Z]{12}\d{2})$/.test(plain)) return { pedir: 'client-orders', clientId: plain };

@@ -11,7 +11,10 @@ const rows = (): HTMLElement[] => [...window.document.querySelectorAll<HTMLEleme
 
 const keyOf = (row: Element | null | undefined): string | null => row?.getAttribute('data-row') ?? null;
 
-/** Moves the focus through the rows. The focus is the browser's own, so that there is no second one to keep. */
+/**
+ * Keyboard navigation through the rows. It uses the browser's focus, so there is no separate state to
+ * maintain.
+ */
 export const rowKeys = {
   current: (): string | null => keyOf(window.document.activeElement),
   first: (): void => rows()[0]?.focus(),
@@ -19,7 +22,7 @@ export const rowKeys = {
     rows()
       .find((row) => keyOf(row) === orderKey)
       ?.focus(),
-  /** Goes to the next row, or the one before; its order. */
+  /** Focuses the next or previous row and returns its order key. */
   step: (by: 1 | -1): string | null => {
     const all = rows();
     const selected = all.findIndex((row) => row.closest('[aria-selected="true"]'));
@@ -30,7 +33,7 @@ export const rowKeys = {
   },
 };
 
-/** A click beside the company's name looks at the order in the panel; on a phone it opens the order. */
+/** The table of orders. Clicking a row outside its link previews the order, or opens it on a phone. */
 export const OrderTable = ({
   orders,
   selected,
@@ -40,7 +43,7 @@ export const OrderTable = ({
   orders: readonly OrderSummary[];
   selected: string | undefined;
   look: (orderKey: string) => void;
-  /** What is shown answers an earlier question. */
+  /** True while the rows belong to an earlier query. */
   isOld: boolean;
 }) => {
   const navigate = useNavigate();

@@ -22,7 +22,7 @@ import './orders.css';
 
 const route = getRouteApi('/ordens');
 
-/** The list of orders, and beside it the order that one looks at. */
+/** The order list, with a preview panel for the selected order. */
 export const OrdersPage = () => {
   const search = route.useSearch();
   const navigate = route.useNavigate();
@@ -73,7 +73,7 @@ export const OrdersPage = () => {
   );
 };
 
-/** Orders that came while one looks at the list: it is for the person to say when it moves. */
+/** A button that shows newly arrived orders. The list does not shift until the user clicks it. */
 const NewOrders = ({ again }: { again: () => unknown }) => {
   const { created, seen } = useLive();
   useEffect(seen, [seen]);
@@ -92,7 +92,7 @@ const NewOrders = ({ again }: { again: () => unknown }) => {
   );
 };
 
-/** After another page of the list was asked for, its first row has the focus. */
+/** Focuses the first row once another page of the list has loaded. */
 const useFirstRow = (page: string | undefined, isLoading: boolean): void => {
   const seen = useRef(page);
   useEffect(() => {

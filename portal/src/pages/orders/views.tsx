@@ -13,7 +13,7 @@ const route = getRouteApi('/ordens');
 
 type SavedView = { readonly name: string; readonly search: OrderSearch };
 
-/** Filters that the person wants to come back to. They are kept in this browser. */
+/** The user's saved filters, kept in the browser's local storage. */
 const useSavedViews = () => {
   const { person } = useDesk();
   return useLocalStorage<readonly SavedView[]>({ key: `lastro.views.${person.id}`, defaultValue: [] });
@@ -61,7 +61,7 @@ export const Views = ({ search }: { search: OrderSearch }) => {
   );
 };
 
-/** What the list is filtered by, each of which can be taken away; all of it can be saved as a view. */
+/** Shows the active filters as removable pills, with a button to save them as a view. */
 export const Filtered = ({ search }: { search: OrderSearch }) => {
   const navigate = route.useNavigate();
   const areaName = useAreaNames();

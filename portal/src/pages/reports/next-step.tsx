@@ -5,7 +5,10 @@ import { ButtonLink } from '../../parts/links.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
 
-/** The one thing to do next with a report: cancel it, download it, or ask for it in the way that works. */
+/**
+ * The button for a report's next action: cancel, download, or request it again (in Excel if it was too
+ * large).
+ */
 export const NextStep = ({ report, ...button }: { report: Report } & ButtonProps) => {
   const { call, may } = useDesk();
   const path = { reportId: report.reportId };

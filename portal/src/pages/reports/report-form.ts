@@ -5,12 +5,12 @@ import { isoDay, plainDocument, startOfDay } from '../../format.ts';
 type ReportBody = Body<'POST /v1/reports'>;
 type ParameterName = ReportKind['parameters'][number]['name'];
 
-/** The form as it is filled in. */
+/** The report request form's state. */
 export type ReportState = {
   readonly kind: string;
   readonly parameters: Readonly<Partial<Record<ParameterName, string>>>;
   readonly period: 'month' | 'year' | 'all' | 'dates';
-  /** Days, where the period is `dates`. */
+  /** The first and last day, used if `period` is `dates`. */
   readonly from: string;
   readonly to: string;
   readonly status: string;
@@ -31,7 +31,7 @@ const parameterNames: readonly ParameterName[] = [
   'orderId',
 ];
 
-/** What the form begins with: what the address of the page says, the rest as it is mostly wanted. */
+/** Returns the initial form: the URL's parameters, and defaults for the rest. */
 export const reportStateOf = (
   kind: string,
   search: Readonly<Partial<Record<ParameterName, string>>>,
@@ -52,7 +52,10 @@ export const reportStateOf = (
   email: '',
 });
 
-/** Clients are named by CPF or CNPJ, or by a key of the bank's own; punctuation is only taken out of the former. */
+/**
+ * Normalises a report parameter. Punctuation is stripped from a client's CPF or CNPJ, but not from a
+ * bank-internal client key.
+ */
 const parameterOf = (name: ParameterName, text: string): string => {
   const plain = plainDocument(text);
   const isClient = name === 'clientId' || name === 'requesterId' || name === 'participantId';
@@ -61,7 +64,7 @@ const parameterOf = (name: ParameterName, text: string): string => {
 
 const thirtyDays = 30 * 86_400_000;
 
-/** The first instant of the period and the one after its last. */
+/** Returns the period's start (inclusive) and end (exclusive). */
 const periodOf = ({ period, from, to }: ReportState, now: Date): { from?: string; to?: string } => {
   const first = {
     month: startOfDay(isoDay(new Date(now.getTime() - thirtyDays))),
@@ -72,7 +75,7 @@ const periodOf = ({ period, from, to }: ReportState, now: Date): { from?: string
   return { from: first, to: period === 'dates' ? startOfDay(to, 1) : undefined };
 };
 
-/** The request that the form stands for; only parameters that the kind takes are sent. */
+/** Converts the form to a report request, with only the parameters that the report kind accepts. */
 export const reportBody = (
   state: ReportState,
   kind: ReportKind | undefined,

@@ -35,7 +35,7 @@ const periods = [
 const formats = Object.entries(reportFormat).map(([value, name]) => ({ value, name }));
 const statuses = Object.entries(archivedStatus).map(([value, name]) => ({ value, name }));
 
-/** Asks for a report of one kind, beside the reports that there are. */
+/** The side panel with the form that requests a report of one kind. */
 export const ReportRequest = ({
   kindName,
   parameters,
@@ -62,7 +62,7 @@ export const ReportRequest = ({
     await navigate({ to: '/relatorios', search: {} });
   });
   const form = useRef<HTMLFormElement>(null);
-  // A panel that was opened takes the focus.
+  // Focus the first field when the panel opens.
   useEffect(() => {
     if (kind) form.current?.querySelector<HTMLElement>('input, select')?.focus();
   }, [kind]);
@@ -150,7 +150,7 @@ export const ReportRequest = ({
   );
 };
 
-/** What the kind of report is asked by. */
+/** The fields for the report kind's parameters. */
 const Parameters = ({
   state,
   kind,

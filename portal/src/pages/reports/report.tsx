@@ -16,7 +16,7 @@ import './reports.css';
 
 const route = getRouteApi('/relatorios/$reportId');
 
-/** One report, where the e-mail about it leads. */
+/** A report's page. The notification e-mail links to it. */
 export const ReportPage = () => {
   const { call } = useDesk();
   const { reportId } = route.useParams();

@@ -27,7 +27,7 @@ const route = getRouteApi('/relatorios');
 
 export const isRunning = ({ status }: Report): boolean => status === 'queued' || status === 'running';
 
-/** One's own reports, each with its one next step, and the gallery of what can be asked for. */
+/** Lists the user's reports with their next action, and the gallery of report kinds. */
 export const ReportsPage = () => {
   const { may, person } = useDesk();
   const { clients = [] } = person;
@@ -131,7 +131,7 @@ const ReportTable = ({ reports }: { reports: readonly Report[] }) => {
   );
 };
 
-/** How far a report is, or how it ended. */
+/** Shows a report's progress or final status. */
 const Standing = ({ report }: { report: Report }) => {
   const { tone, word } = reportState(report);
   const done = progressOf(report);
@@ -147,7 +147,7 @@ const Standing = ({ report }: { report: Report }) => {
 const Gallery = ({ chosen }: { chosen: string | undefined }) => {
   const { may } = useDesk();
   const { data } = useApiQuery('GET /v1/reports/kinds');
-  // Who may not see orders is a client of the bank, for whom there are the reports of their own orders.
+  // A user without `orders:read` is a client of the bank, and is offered only the client reports.
   const isOffered = (kind: string): boolean =>
     data?.items.some(
       ({ name, audience }) => name === kind && (may('orders:read') || audience === 'client'),

@@ -26,7 +26,7 @@ import { answered, emptyReview, keyOf, type ReviewState, reviewBody } from './re
 
 type Asked = ResponseOf<'GET /v1/orders/{orderKey}/review'>;
 
-/** The reviewer's answers, their evidence, and what they lead to. */
+/** The review form: the reviewer's answers, their evidence, and a preview of the outcome. */
 export const Answers = ({
   order,
   asked,
@@ -189,7 +189,7 @@ const Keeping = ({ order, state, change }: Fields & { order: Order }) => (
   </>
 );
 
-/** What the answer leads to, before it is given. */
+/** Previews the verdict that the answers would produce. */
 const Consequence = ({
   orderKey,
   settlements,

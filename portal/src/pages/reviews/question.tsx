@@ -64,14 +64,14 @@ const wordingOf = (question: ReviewQuestion): Wording => {
 type Props = {
   question: ReviewQuestion;
   answer: Answer | undefined;
-  /** Where the answer stands in the request. */
+  /** JSON pointer of the answer in the request. */
   pointer: string;
   onChange: (answer: Answer) => void;
-  /** Takes over an earlier review's answer, with its evidence. */
+  /** Called to reuse an earlier review's answer and evidence. */
   onReuse: (answer: Answer, earlier: NonNullable<ReviewQuestion['earlier']>) => void;
 };
 
-/** One doubt, as the question that fits its kind. */
+/** One review question, worded according to its kind. */
 export const Question = ({ question, answer, pointer, onChange, onReuse }: Props) => {
   const { title, choices } = wordingOf(question);
   const groups = question.kind === 'rule' ? question.groups : [];

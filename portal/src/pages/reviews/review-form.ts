@@ -6,10 +6,13 @@ import { type Alternative, minOf } from '../../parts/alternatives.ts';
 type Review = Body<'POST /v1/orders/{orderKey}/review'>;
 type Settlement = Review['settlements'][number];
 
-/** What the reviewer says of one doubt. `named`: they name a spouse or assistant. */
+/**
+ * The reviewer's answer to one question. The outcome `named` means that they identified a spouse or
+ * assistant.
+ */
 export type Answer = {
   readonly outcome: 'applies' | 'does_not_apply' | 'holds' | 'does_not_hold' | 'renewed' | 'ended' | 'named';
-  /** Of a permitting rule that applies: any of these is enough. */
+  /** For a permitting rule that applies, the signer combinations, any one of which is sufficient. */
   readonly alternatives?: readonly Alternative[];
   readonly cpf?: string;
   readonly name?: string;
@@ -45,7 +48,10 @@ export const emptyReview = (
   ceiling: amount(amountCents ?? 0),
 });
 
-/** Includes the wording, so that a drafted answer is dropped when its question is reworded. */
+/**
+ * Returns a question's key. It includes the wording, so that a drafted answer is dropped if the question is
+ * reworded.
+ */
 export const keyOf = (question: ReviewQuestion): string =>
   JSON.stringify([
     question.party,
@@ -126,7 +132,7 @@ export const answered = (
     return answer ? [[question, answer]] : [];
   });
 
-/** The request of a review. A ceiling that cannot be read becomes -1, which the API refuses at its field. */
+/** Builds the review request. An unparsable ceiling becomes -1, so that the API rejects that field. */
 export const reviewBody = (questions: readonly ReviewQuestion[], state: ReviewState): Review => ({
   reason: state.reason.trim(),
   evidence: state.evidence.trim(),
@@ -137,7 +143,9 @@ export const reviewBody = (questions: readonly ReviewQuestion[], state: ReviewSt
   }),
 });
 
-/** An earlier settlement as an answer; undefined if it says more than the form can show. */
+/**
+ * Converts an earlier review's settlement to an answer. Returns undefined if the form cannot represent it.
+ */
 export const answerFrom = (settlement: Settlement): Answer | undefined => {
   if (settlement.kind === 'relative')
     return { outcome: 'named', cpf: settlement.cpf, name: settlement.name, email: settlement.email };

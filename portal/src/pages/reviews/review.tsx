@@ -14,7 +14,7 @@ import { actWords, partyName, upperFirst } from '../../words/words.ts';
 import { Answers } from './answers.tsx';
 import { keyOf } from './review-form.ts';
 
-/** One order that waits for a second person: the case on the left, its questions on the right. */
+/** The review of one order: its details on the left, the questions on the right. */
 export const Review = ({
   orderKey,
   next,
@@ -87,7 +87,7 @@ export const Review = ({
   );
 };
 
-/** The words that are in doubt, and where they come from. */
+/** Returns the text that a question is about, and a description of its source. */
 const quoteOf = (question: ReviewQuestion): [text: string, source: string] => {
   switch (question.kind) {
     case 'reservation':

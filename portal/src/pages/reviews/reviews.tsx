@@ -16,7 +16,7 @@ import './reviews.css';
 
 type Item = ResponseOf<'GET /v1/reviews'>['items'][number];
 
-/** What waits for a second person, the most urgent first, and beside it the case and its questions. */
+/** The review queue, most urgent first, next to the selected order and its questions. */
 export const ReviewsPage = () => {
   const { orderKey } = useParams({ strict: false });
   const navigate = useNavigate();

@@ -19,7 +19,7 @@ import type { QuarantineKind } from '../../../platform/cli/quarantine-kind.ts';
 import { workFolder } from '../../../platform/cli/temp-dir.ts';
 import { allRows, quoteText } from '../../../platform/duckdb/session.ts';
 
-/** Every capability that quarantines input. */
+/** The quarantine kinds of all capabilities. */
 export const quarantineKinds = [...consolidateQuarantines, ...pipelineQuarantines, ...loadQuarantines];
 
 /** The quarantine of `table`, stored in the lake table `stored`. */
@@ -32,21 +32,21 @@ export type QuarantineEntry = {
   readonly id: string;
   readonly reason: string;
   readonly message: string;
-  /** The object, file, bronze response or stream partition that it came from. */
+  /** The source object, file, bronze response or stream partition. */
   readonly key: string;
-  /** Its index, line or offset there. Text, because an offset can exceed 2^53. */
+  /** The index, line or offset within the source. A string, because an offset can exceed 2^53. */
   readonly position: string;
   readonly runId: string | null;
   readonly quarantinedAt: string;
 };
 
-/** How many entries of a table have one reason. */
+/** The number of a table's quarantine entries that share a reason. */
 export type QuarantineCount = Pick<QuarantineEntry, 'kind' | 'table' | 'reason'> & {
   readonly entries: number;
   readonly newestAt: string;
 };
 
-/** Exact matches; an absent field matches all entries. */
+/** A filter on quarantine entries. Each given field must match exactly. */
 export type EntryFilter = Partial<Record<'id' | 'reason' | 'key' | 'run', string>>;
 
 const isoTime = (sql: string): string =>
@@ -91,7 +91,7 @@ export const openQuarantines = async (context: CliContext) => {
 
   const owned = opened.move();
   return {
-    /** The quarantines of one table or of all tables, by table name. */
+    /** Finds the quarantines of one table or of all tables, sorted by name. */
     find: async (only: { table?: string; kind?: string }): Promise<Quarantine[]> => {
       const wanted = only.table === undefined ? undefined : formatTableName(parseTableName(only.table));
       const found: Quarantine[] = [];
@@ -115,7 +115,7 @@ export const openQuarantines = async (context: CliContext) => {
         `reason, count(*)::DOUBLE AS entries, ${isoTime('max("quarantinedAt")')} AS "newestAt"`,
         'GROUP BY reason ORDER BY reason',
       ),
-    /** Oldest first. */
+    /** Lists the matching entries, oldest first. */
     list: (quarantine: Quarantine, filter: EntryFilter, limit: number): Promise<QuarantineEntry[]> =>
       select<QuarantineEntry>(
         quarantine,
@@ -123,7 +123,7 @@ export const openQuarantines = async (context: CliContext) => {
         entryColumns,
         `ORDER BY e."quarantinedAt", e.key, e.position, e.id LIMIT ${limit}`,
       ),
-    /** One entry with its original bytes, or undefined. */
+    /** Reads one entry with its original bytes. Returns undefined if it does not exist. */
     read: async (quarantine: Quarantine, id: string) => {
       const columns = `${entryColumns}, coalesce(to_base64(content), '') AS "contentBase64"`;
       return (

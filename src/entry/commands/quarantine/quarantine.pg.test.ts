@@ -35,7 +35,7 @@ const writePipeline = async (version: number, max: number): Promise<void> => {
   );
 };
 
-/** Each capability's own writer puts input into its quarantine. */
+/** Fills each kind of quarantine through the capability that writes it. */
 beforeAll(async () => {
   database = await testDatabase();
   home = await mkdtemp(join(tmpdir(), 'lastro-quarantine-'));

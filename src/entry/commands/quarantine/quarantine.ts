@@ -87,7 +87,10 @@ export const register: RegisterCommands = (program, context) => {
     .action((options: ReplayOptions) => replay(context, options));
 };
 
-/** @throws ExpectedError if `table` names neither a table nor a quarantine, so that a typo does not look empty */
+/**
+ * Finds the selected quarantines.
+ * @throws ExpectedError if `table` does not exist, so that a typo does not look like an empty quarantine
+ */
 const find = async (quarantines: Quarantines, { table, kind }: Selection): Promise<Quarantine[]> => {
   const found = await quarantines.find({ table, kind });
   if (table === undefined || found.length > 0 || (await quarantines.hasTable(table))) return found;

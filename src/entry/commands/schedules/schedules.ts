@@ -14,7 +14,9 @@ import type { Db } from '../../../platform/postgres/pool.ts';
 import { loadReportSchedules } from '../../../reports/cli.ts';
 import { withJobs } from '../operations.ts';
 
-/** Every kind of schedule, and for those that `remove` does not handle, where they are defined. */
+/**
+ * The kinds of schedule. For those that `remove` cannot handle, the value explains how they are configured.
+ */
 const kinds = {
   consolidate: undefined,
   report: undefined,
@@ -84,7 +86,10 @@ const remove = async (context: CliContext, kind: Kind, name: string): Promise<bo
 
 type CronSchedule = Pick<Schedule, 'kind' | 'name' | 'cron' | 'timeZone' | 'details'>;
 
-/** A schedule of runs has its subject as the key. One without a key triggers a housekeeping job. */
+/**
+ * Reads the job queue's schedules. A run's schedule has the run's subject as its key; one without a key is a
+ * housekeeping job.
+ */
 const queueSchedules = async (db: Db): Promise<CronSchedule[]> => {
   const { rows } = await db.query<CronSchedule>(
     `SELECT CASE key WHEN '' THEN 'internal' ELSE name END AS kind, coalesce(nullif(key, ''), name) AS name, cron,
@@ -94,7 +99,10 @@ const queueSchedules = async (db: Db): Promise<CronSchedule[]> => {
   return rows;
 };
 
-/** The job queue also accepts recurrence rules, which are not evaluated here. */
+/**
+ * Returns a schedule's next run time, or null if it is not a cron expression (the job queue also accepts
+ * recurrence rules).
+ */
 const nextRun = ({ cron, timeZone }: CronSchedule, now: Date): Date | null => {
   try {
     return CronExpressionParser.parse(cron, { currentDate: now, tz: timeZone }).next().toDate();
