@@ -13,8 +13,8 @@ const plain = (text: string): string =>
     .replaceAll(/([=:<])\|/g, '$1')
     .replaceAll(/;\}/g, '}');
 
-describe('the types of the API in the portal', () => {
-  it('are those of the OpenAPI document (npm run api --workspace portal)', async () => {
+describe('generated API types', () => {
+  it('matches the OpenAPI document (regenerate with npm run api --workspace portal)', async () => {
     const written = await readFile(new URL('../../src/client/openapi.ts', import.meta.url), 'utf8');
     const document = await openApiDocument();
     expect(plain(written)).toBe(plain(typesOf(document, (path) => path.startsWith('/v1/'))));
@@ -39,11 +39,11 @@ describe('the types of the API in the portal', () => {
     [{ type: 'object', additionalProperties: { type: 'number' } }, 'Record<string, number>'],
     [{ type: 'object' }, 'Record<string, unknown>'],
     [{}, 'unknown'],
-  ])('say %j', (schema, expected) => {
+  ])('converts the schema %j to a type', (schema, expected) => {
     expect(typeOf(schema)).toBe(expected);
   });
 
-  it('name a schema by its title, once', () => {
+  it('names a type after its schema title and rejects two different schemas with one title', () => {
     const one: Schema = { title: 'One', type: 'object', properties: { id: { type: 'string' } } };
     const named = new Map<string, string>();
     expect(typeOf({ type: 'array', items: one }, named)).toBe('(One)[]');

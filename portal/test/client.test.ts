@@ -18,8 +18,8 @@ const answering = (answer: () => Response | Promise<Response>) => {
 const problem = (status: number, body: unknown, headers: Record<string, string> = {}) =>
   new Response(typeof body === 'string' ? body : JSON.stringify(body), { status, headers });
 
-describe('asking the API', () => {
-  it('sends the session to the API alone, and what was asked for where it belongs', async () => {
+describe('API client', () => {
+  it('encodes path and query parameters and sends the session cookie only to the same origin', async () => {
     const { asked, call } = answering(() => Response.json({ items: [], next: null }));
     await call('GET /v1/orders', { query: { areaId: 'A B', limit: 5 } });
     await call('POST /v1/orders/{orderKey}/cancel', { path: { orderKey: 'a/b?c' } });
@@ -34,7 +34,7 @@ describe('asking the API', () => {
     });
   });
 
-  it('tells what the API says of a failure', async () => {
+  it("throws an error with the fields of the API's problem document", async () => {
     const { call, refused } = answering(() =>
       problem(
         422,
@@ -59,13 +59,13 @@ describe('asking the API', () => {
     expect(refused).not.toHaveBeenCalled();
   });
 
-  it('tells that the session has ended', async () => {
+  it('reports an expired session on a 401', async () => {
     const { call, refused } = answering(() => problem(401, { type: '/problems/unauthenticated' }));
     await expect(call('GET /v1/areas')).rejects.toMatchObject({ type: 'unauthenticated' });
     expect(refused).toHaveBeenCalledOnce();
   });
 
-  it('takes what a proxy made up for a failure of unknown type, and no answer for none', async () => {
+  it('maps a proxy error page to the type unknown and a network failure to no-answer', async () => {
     const page = answering(() => problem(502, '<h1>Bad gateway</h1>'));
     await expect(page.call('GET /v1/areas')).rejects.toMatchObject({ type: 'unknown', status: 502 });
     const away = answering(() => Promise.reject(new TypeError('Failed to fetch')));
@@ -73,10 +73,10 @@ describe('asking the API', () => {
   });
 });
 
-describe('a request that is still worked on', () => {
+describe('retryWhileInProgress', () => {
   const running = () => new ApiProblem({ type: 'request-in-progress', status: 409, title: '' });
 
-  it('is asked again until it is answered', async () => {
+  it('retries a request that is still in progress until it succeeds', async () => {
     vi.useFakeTimers();
     let left = 2;
     const answer = retryWhileInProgress(async () => {
@@ -88,7 +88,7 @@ describe('a request that is still worked on', () => {
     vi.useRealTimers();
   });
 
-  it('is not asked again for any other reason', async () => {
+  it('does not retry other errors', async () => {
     const send = vi.fn(async () => {
       throw new ApiProblem({ type: 'internal', status: 500, title: '' });
     });

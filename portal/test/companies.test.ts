@@ -98,7 +98,7 @@ it.each([
   ['a renewal keeps', { until: '2030-06-30' }, 'stays'],
   ['the user can dismiss', { afterTerm: 'leaves' }, undefined],
   ['the user can keep', { until: '2020-06-30', afterTerm: 'stays' }, 'stays'],
-] as const)('%s somebody who stays after the term', (_, edit, expected) => {
+] as const)('%s a representative who stays in office after the term', (_, edit, expected) => {
   const form = formOf(company, 1);
   const sent = recordOf({
     ...form,

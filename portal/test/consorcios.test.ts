@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { quotaWords } from '../src/pages/consorcios/quota-words.ts';
 import { initialForm, percentageOf, requestOf } from '../src/pages/consorcios/simulation.ts';
 
-describe('a wish for a consórcio', () => {
-  it('asks for a credit or for an instalment, never for both', () => {
+describe('consórcio simulation form', () => {
+  it('requests a simulation by credit or by instalment, never both', () => {
     expect(requestOf(initialForm)).toEqual({ body: { credito: '30000.00' }, violations: [] });
     const wish = { ...initialForm, by: 'parcela', value: '585', segment: 'Imóvel', months: '60' } as const;
     expect(requestOf(wish).body).toEqual({ parcela: '585.00', segmento: 'Imóvel', prazo: 60 });
   });
 
-  it('asks for the plan that was picked, whatever was looked for', () => {
+  it('requests the selected plan regardless of the search criteria', () => {
     const plan = { group: 'A00060', credit: '32000.00' };
     expect(requestOf({ ...initialForm, by: 'parcela', months: '12', plan }).body).toEqual({
       grupo: 'A00060',
@@ -17,7 +17,7 @@ describe('a wish for a consórcio', () => {
     });
   });
 
-  it('has a bid only where one is offered', () => {
+  it('includes a bid only if it is greater than zero', () => {
     expect(requestOf({ ...initialForm, hasBid: true, own: '12,5', embedded: '20%' }).body?.lance).toEqual({
       recursosProprios: '12.5',
       embutido: '20',
@@ -28,7 +28,7 @@ describe('a wish for a consórcio', () => {
     expect(JSON.stringify(body)).not.toContain('lance');
   });
 
-  it('names the field that is wrong, and asks nothing', () => {
+  it('reports each invalid field and builds no request', () => {
     const wrong = {
       ...initialForm,
       value: '1.50',
@@ -55,10 +55,10 @@ describe('a wish for a consórcio', () => {
     ['100,1', null],
     ['12.5', null],
     ['-1', null],
-  ])('reads %s as %s', (text, expected) => expect(percentageOf(text)).toBe(expected));
+  ])('parses the percentage %s as %s', (text, expected) => expect(percentageOf(text)).toBe(expected));
 });
 
-it('a quota is told by its worst: what is late before what was won', () => {
+it('labels an overdue quota as overdue even if it has been awarded', () => {
   const contemplacao = { assembleia: 3, em: '2026-05-12', forma: 'lance', lance: '1000.00' } as const;
   const late = { parcelas: 2, valor: '900.00' };
   const none = { parcelas: 0, valor: '0.00' };

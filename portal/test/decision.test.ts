@@ -3,7 +3,7 @@ import { shortNames } from '../src/words/decision.ts';
 import { orderState } from '../src/words/order-state.ts';
 import { problemWords } from '../src/words/problems.ts';
 
-it('uses first names unless two people share one', () => {
+it('shortens names to first names unless two people share one', () => {
   const name = shortNames([
     { id: '1', name: 'Ana Moraes' },
     { id: '2', name: 'Ana Lima' },

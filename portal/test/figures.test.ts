@@ -4,14 +4,14 @@ import { everyDay } from '../src/pages/insights/days.ts';
 import { duration, growth, movement, percent, periodOf } from '../src/pages/insights/period.ts';
 import { operationWords } from '../src/pages/operations/operation-words.ts';
 
-describe('indicators', () => {
-  it('are of whole days of São Paulo, today too', () => {
+describe('dashboard indicators', () => {
+  it('computes periods in whole São Paulo days, including today', () => {
     const now = new Date('2026-12-18T01:30:00Z');
     expect(periodOf('7', now)).toEqual({ from: '2026-12-11', to: '2026-12-17' });
     expect(periodOf('8', now)).toEqual(periodOf('30', now));
   });
 
-  it('have every day of the period, also those without orders', () => {
+  it('includes every day of the period, even those without orders', () => {
     const found = [{ key: '2026-12-30', quorum: 4, noQuorum: 1 }];
     expect(everyDay({ from: '2026-12-30', to: '2027-01-01' }, found)).toEqual([
       { day: '2026-12-30', quorum: 4, noQuorum: 1 },
@@ -20,7 +20,7 @@ describe('indicators', () => {
     ]);
   });
 
-  it('say how they moved, and nothing where there is nothing to compare with', () => {
+  it('formats changes, shares and durations, and omits a change that has no baseline', () => {
     expect([growth(108, 100), growth(50, 100), growth(100, 100), growth(5, 0)]).toEqual([
       '8% a mais',
       '50% a menos',
@@ -41,12 +41,12 @@ describe('indicators', () => {
   });
 });
 
-describe('what who is on call reads first', () => {
+describe('operations headline', () => {
   const partner = (name: string, state: 'answers' | 'away', ordersWaiting = 0) =>
     ({ partner: name, state, ordersWaiting }) as Operations['partners'][number];
   const calm = { partners: [partner('powers', 'answers')], alerts: [], queues: [] };
 
-  it('is that nothing is wrong, only where nothing is', () => {
+  it('reports all clear only if no partner is unstable and no job is dead', () => {
     expect(operationWords(calm)).toMatchObject({ tone: 'good', word: 'Tudo funciona' });
     const unstable = {
       ...partner('powers', 'answers', 2),
@@ -59,7 +59,7 @@ describe('what who is on call reads first', () => {
     expect(operationWords({ ...calm, queues }).title).toBe('2 mensagens pararam no caminho');
   });
 
-  it('names who is away and what waits for them, and calls nothing a refusal', () => {
+  it('names the unavailable partner, counts the waiting orders, and says that none was refused', () => {
     const partners = [partner('powers', 'away', 14), partner('people', 'answers')];
     expect(operationWords({ ...calm, partners })).toMatchObject({
       tone: 'bad',

@@ -29,11 +29,11 @@ describe('amounts', () => {
     ['dez', null],
     ['1e3', null],
     ['99999999999999999', null],
-  ])('%j is %j cents', (text, cents) => {
+  ])('parses %j as %j cents', (text, cents) => {
     expect(centsOf(text)).toBe(cents);
   });
 
-  it('are read back as they are written', () => {
+  it('parses every formatted amount back to the same cents', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 10 ** 13 }), (cents) => {
         expect(centsOf(money(cents))).toBe(cents);
@@ -42,21 +42,21 @@ describe('amounts', () => {
   });
 });
 
-describe('documents', () => {
-  it('of companies are shown whole, of people masked', () => {
+describe('CPF and CNPJ formatting', () => {
+  it('shows a CNPJ in full and masks a CPF', () => {
     expect(document('12ABC34501DE35')).toBe('12.ABC.345/01DE-35');
     expect(document('52998224725')).toBe('•••.982.247-••');
     expect(document('?')).toBe('•••');
   });
 
-  it('are taken as people write them', () => {
+  it('strips punctuation from a typed CPF or CNPJ', () => {
     expect(plainDocument(' 12.abc.345/01de-35')).toBe('12ABC34501DE35');
     expect(plainDocument('529.982.247-25')).toBe('52998224725');
   });
 });
 
-describe('days and instants', () => {
-  it("are São Paulo's", () => {
+describe('dates', () => {
+  it('computes days in the São Paulo time zone', () => {
     expect(day('2026-11-25T02:59:59Z')).toBe('24/11/2026');
     expect(startOfDay('2026-11-25')).toBe('2026-11-25T00:00:00-03:00');
     expect(startOfDay('2026-12-31', 1)).toBe('2027-01-01T00:00:00-03:00');
@@ -65,7 +65,7 @@ describe('days and instants', () => {
   });
 });
 
-describe('moments', () => {
+describe('relative timestamps', () => {
   const now = new Date('2026-12-18T15:04:30Z');
 
   it.each([
@@ -75,7 +75,7 @@ describe('moments', () => {
     ['2026-12-17T23:00:00Z', 'ontem', 'ontem', 'ontem às 20:00'],
     ['2026-12-14T12:00:00Z', '14/12', 'em 14/12', '14/12 às 09:00'],
     ['2025-12-14T12:00:00Z', '14/12/2025', 'em 14/12/2025', '14/12/2025 às 09:00'],
-  ])('%s is told as briefly as it can be', (iso, brief, after, inWords) => {
+  ])('formats %s in its shortest form', (iso, brief, after, inWords) => {
     expect([shortInstant(iso, now), instantAfterVerb(iso, now), instantInWords(iso, now)]).toEqual([
       brief,
       after,
@@ -84,7 +84,7 @@ describe('moments', () => {
   });
 });
 
-it('sizes and counts are in Portuguese', () => {
+it('formats sizes and counts in Portuguese', () => {
   expect([0, 999, 1_400, 4_012_345, 2_500_000_000].map(size)).toEqual([
     '0 bytes',
     '999 bytes',

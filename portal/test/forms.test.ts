@@ -57,8 +57,8 @@ const madeRules = (state: NewOrderState, company: string): QuorumRules => {
   return { clause: made.clause, ...made.rules, signers: made.signers } as QuorumRules;
 };
 
-describe('a new order', () => {
-  it('repeats one that is open or decided, for the same company, act and amount, and for no other contract', () => {
+describe('new-order form', () => {
+  it('detects a duplicate of an open or decided order with the same company, act, amount and contract', () => {
     const order = {
       orderKey: 'ord_1',
       requester: { type: 'company', document: '12ABC34501DE35' },
@@ -80,7 +80,7 @@ describe('a new order', () => {
     expect(repeatedBy({ ...filled, contractId: 'CT-2' }, [order])).toBeUndefined();
   });
 
-  it('is a request that the API can read', () => {
+  it('builds an order request that the API accepts', () => {
     const { body, violations } = orderBody(filled, standards);
     expect(violations).toEqual([]);
     expect(body).toEqual({
@@ -95,7 +95,7 @@ describe('a new order', () => {
     expect(parseOrderRequest(body).violations).toEqual([]);
   });
 
-  it('has no amount where none is written, and tells one that can not be read', () => {
+  it('sends null for an empty amount and reports an unparsable one', () => {
     expect(orderBody({ ...filled, amount: ' ' }, standards)).toMatchObject({
       body: { amountCents: null },
       violations: [],
@@ -105,7 +105,7 @@ describe('a new order', () => {
     ]);
   });
 
-  it('declares who signs only where the area does not consult powers', async () => {
+  it('declares the signers only if the area does not look up powers', async () => {
     const person = {
       id: 1,
       party: '',
@@ -147,7 +147,7 @@ describe('a new order', () => {
     expect(orderBody({ ...state, power: 'consulted' }, standards).body.signing).toBeUndefined();
   });
 
-  it('asks for the rules of a clause only when all of it is filled in, and never names people by CPF', () => {
+  it("requests a clause's rules only once it is complete, and identifies people by form id instead of CPF", () => {
     const person = { party: '', document: '529.982.247-25', name: 'Ana', email: '', phone: '' };
     const company = '12ABC34501DE35';
     const chosen = (clause: Partial<ClauseState>): NewOrderState => ({
@@ -173,7 +173,7 @@ describe('a new order', () => {
     });
   });
 
-  it('is ready for a simulation once all of it is written, and not before', () => {
+  it('lists the fields that are missing for a simulation', () => {
     expect(missingOf(filled, standards)).toEqual([]);
     expect(missingOf(emptyOrder(''), undefined)).toEqual(['a área']);
     expect(missingOf(filled, undefined)).toEqual(['o cadastro da área']);
@@ -183,7 +183,7 @@ describe('a new order', () => {
       expect(missingOf({ ...filled, amount }, standards)).toEqual(['o valor']);
   });
 
-  it('chooses what there is only one of, and what the company had last, but never over a choice', () => {
+  it("prefills single options and the last order's values without overriding the user's choice", () => {
     const two = {
       ...standards,
       platforms: [
@@ -202,7 +202,7 @@ describe('a new order', () => {
     expect(filledIn({ ...empty, platform: 'bankline' }, two, last).platform).toBe('bankline');
   });
 
-  it('has each company once, and ids that no item has', () => {
+  it('lists each company once and generates unused item ids', () => {
     const guarantors = [
       { id: 3, type: 'company' as const, document: '12ABC34501DE35' },
       { id: 1, type: 'person' as const, document: '52998224725' },
@@ -213,7 +213,7 @@ describe('a new order', () => {
   });
 });
 
-describe('a review', () => {
+describe('review form', () => {
   const doubts = [
     { kind: 'reservation', party: 0, person: { id: 'pes_1' }, reservation: 0, text: 'x' },
     { kind: 'rule', party: 0, rule: 'regra-2', effect: 'permit' },
@@ -225,7 +225,7 @@ describe('a review', () => {
     new Date('2026-01-01T12:00:00Z'),
   );
 
-  it('says only what was answered', () => {
+  it('sends only the answered questions', () => {
     const body = reviewBody(doubts, {
       ...empty,
       answers: {
@@ -245,7 +245,7 @@ describe('a review', () => {
     expect(reviewSchema.safeParse(body).success).toBe(true);
   });
 
-  it('says who signs by a rule that permits', () => {
+  it('sends the signer combinations of a permitting rule that applies', () => {
     const alternatives = [
       {
         id: 1,
@@ -286,7 +286,7 @@ describe('a review', () => {
   });
 });
 
-describe('a report', () => {
+describe('report form', () => {
   const kind = (name: string) => {
     const found = reportKinds.find((one) => one.name === name);
     return found && { ...found, parameters: [...found.parameters], columns: [...found.columns] };
@@ -298,14 +298,14 @@ describe('a report', () => {
     return reportBody(state, kind(name), now);
   };
 
-  it('begins with what the link to it says', () => {
+  it('prefills the report parameters from the URL', () => {
     expect(asked('kind=order-participants&orderId=ord_1')).toMatchObject({
       kind: 'order-participants',
       parameters: { orderId: 'ord_1' },
     });
   });
 
-  it('has whole days of São Paulo, the last one too', () => {
+  it('converts the period to whole São Paulo days, including the last one', () => {
     const dates = { period: 'dates', from: '2026-01-01', to: '2026-01-31' };
     expect(asked('kind=area-orders&areaId=CRD01', dates)).toMatchObject({
       from: '2026-01-01T00:00:00-03:00',
@@ -319,7 +319,7 @@ describe('a report', () => {
     });
   });
 
-  it('sends what its kind and format take, and no more', () => {
+  it('sends only the parameters and options that the kind and format accept', () => {
     expect(asked('kind=area-orders&areaId=CRD01&orderId=x', { format: 'csv' })).toEqual({
       kind: 'area-orders',
       parameters: { areaId: 'CRD01' },
@@ -331,7 +331,7 @@ describe('a report', () => {
     expect(asked('kind=order-rules&orderId=x', { flat: true }).options).toEqual({ json: 'flat' });
   });
 
-  it.each(reportKinds.map(({ name }) => name))('%s can be read by the API', (name) => {
+  it.each(reportKinds.map(({ name }) => name))('builds a valid request for the %s report', (name) => {
     const parameters =
       'areaId=CRD01&contractId=c&clientId=529.982.247-25&requesterId=r&participantId=p&orderId=o';
     const { purpose: _, ...request } = asked(`kind=${name}&${parameters}`);
@@ -339,7 +339,7 @@ describe('a report', () => {
     expect(parseReportRequest(sent).violations).toEqual([]);
   });
 
-  it('takes the punctuation out of documents, and leaves other keys of clients alone', () => {
+  it('strips punctuation from a CPF but not from other client keys', () => {
     expect(asked('kind=client-orders&clientId=529.982.247-25').parameters).toEqual({
       clientId: '52998224725',
     });
@@ -347,8 +347,8 @@ describe('a report', () => {
   });
 });
 
-describe('the list of orders', () => {
-  it('asks what its address says', () => {
+describe('order list', () => {
+  it('converts the URL parameters to an API query', () => {
     expect(
       orderQuery({
         visao: 'sem-quorum',
@@ -374,7 +374,7 @@ describe('the list of orders', () => {
     ['529.982.247-25', { pedir: 'client-orders', clientId: '52998224725' }],
     ['ord_1', { pedir: 'order-participants', orderId: 'ord_1' }],
     ['vidraria', { pedir: 'area-orders', areaId: 'CRD01' }],
-  ])('looks for %s among the archived orders by the report that has it', (busca, search) => {
+  ])('picks the right archive report for the search %s', (busca, search) => {
     expect(archiveSearch({ busca, area: 'CRD01' })).toEqual(search);
   });
 });

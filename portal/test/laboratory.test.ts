@@ -36,8 +36,8 @@ const decisionOf = (state: LabCase, cents = state.amountCents): Decision => {
   return decide(parsed.input) as Decision;
 };
 
-describe('a case of the laboratory', () => {
-  it('is decided as its sentences say', () => {
+describe('laboratory case', () => {
+  it('decides the example case according to its rules', () => {
     const decision = decisionOf(example);
     expect(decision.verdict).toBe('no_quorum');
     const input = inputOf(example, example.amountCents) as QuorumInput;
@@ -48,14 +48,14 @@ describe('a case of the laboratory', () => {
     expect(decisionOf(example, 100_000_001).reasons).toContain('no_rule');
   });
 
-  it('has a quorum after any of the steps that are offered', () => {
+  it('reaches a quorum after any one of the suggested steps', () => {
     const { nearest } = decisionOf(example);
     const steps = nearest.map(({ repairs }) => stepWords(example, repairs));
     expect(steps.toSorted()).toEqual(['Ligar Breno', 'Ligar Lia', 'Tirar o limite de Ivo']);
     for (const { repairs } of nearest) expect(decisionOf(repaired(example, repairs)).verdict).toBe('quorum');
   });
 
-  it('changes its answer only where a rule or a limit ends', () => {
+  it('changes the verdict only at the limit of a rule or a person', () => {
     const edges = edgesOf(example);
     expect(edges).toEqual([15_000_000, 20_000_000, 100_000_000]);
     for (const [index, edge] of edges.entries()) {
@@ -68,7 +68,7 @@ describe('a case of the laboratory', () => {
     ]);
   });
 
-  it('goes into a link without the names, and comes out of one as it was', () => {
+  it('round-trips a case through a link without names, and rejects malformed links', () => {
     const fragment = toFragment(example);
     expect(decodeURIComponent(fragment)).not.toMatch(/Alma|Breno|Ivo|Lia/);
     const found = fromFragment(`#${fragment}`);
@@ -77,7 +77,7 @@ describe('a case of the laboratory', () => {
       expect(fromFragment(text)).toBeNull();
   });
 
-  it('takes more people and rules, and gives them up again', () => {
+  it('adds and removes people and rules', () => {
     const more = withNewPerson(example);
     const added = peopleOf(more, undefined).at(-1);
     expect(added).toMatchObject({ id: '5', name: 'Pessoa 5', groups: ['Presidência'], isOn: true });
@@ -89,7 +89,7 @@ describe('a case of the laboratory', () => {
     expect(withoutRule(ruled, rule).input).toEqual(example.input);
   });
 
-  it('leaves no hole between two rules when the first one ends elsewhere', () => {
+  it("leaves no gap between two rules when the first one's limit changes", () => {
     const [first] = example.input.rules;
     const changed = withEnd(example, first ?? expect.unreachable(), 30_000_000);
     expect(decisionOf(changed).verdict).toBe('quorum');
@@ -98,7 +98,7 @@ describe('a case of the laboratory', () => {
   });
 });
 
-describe('the case of a company', () => {
+describe('laboratory case loaded from a company', () => {
   const [ana, bia, caio] = ['pes_0a', 'pes_0b', 'pes_0c'];
   const company: CompanyRules = {
     document: '12ABC34501DE35',
@@ -141,7 +141,7 @@ describe('the case of a company', () => {
   };
   const state = caseOf(company, { areaId: 'CRD01', platform: 'bankline' }, 5_000_000);
 
-  it('says of each person what is on record, and of each rule all that it asks for', () => {
+  it("shows each person's recorded status and each rule's extra conditions", () => {
     expect(peopleOf(state, decisionOf(state))).toMatchObject([
       { name: 'Ana', groups: ['A'], limitCents: null, isOn: true },
       { name: 'Bia', groups: ['B'], isOn: false, why: 'Mandato vencido' },
@@ -154,19 +154,19 @@ describe('the case of a company', () => {
     expect(isNamed(state, '2')).toBe(true);
   });
 
-  it('keeps what a sentence does not say when the sentence is edited', () => {
+  it("preserves an alternative's other conditions when its sentence is edited", () => {
     const [rule = expect.unreachable()] = state.input.rules;
     const same = withSentences(state, rule, sentencesOf(rule, state)).input.rules[0]?.alternatives?.[0];
     expect(same).toEqual({ ...rule.alternatives?.[0], id: '1' });
   });
 
-  it('is left as it is by whom one only switches on, and by a limit that is taken back', () => {
+  it('lets a switched-on person sign, and restores the input when a limit is removed', () => {
     const on = { ...state, switched: { 2: true } };
     expect(decisionOf(on).coalitions.minimal).toEqual([['1', '2']]);
     expect(withLimit(withLimit(state, '1', 700), '1', null).input).toEqual(state.input);
   });
 
-  it('has neither names nor lasting ids in its link', () => {
+  it('puts neither names nor permanent ids in the link', () => {
     expect(decodeURIComponent(toFragment(state))).not.toMatch(/Ana|Bia|Caio|Aurora|12ABC|pes_/);
   });
 });

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { chartOf } from '../src/pages/lake/chart.ts';
 import { tokensOf } from '../src/pages/lake/sql-tokens.ts';
 
-describe('a query in colours', () => {
-  it('is the query, letter by letter', () => {
+describe('SQL highlighting', () => {
+  it('produces tokens that concatenate to the original query', () => {
     const piece = fc.constantFrom('SELECT', "'", '--', '/*', '*/', '\n', ' ', '12.5', 'à', 'ordem', '"');
     fc.assert(
       fc.property(fc.array(piece), (pieces) => {
@@ -18,7 +18,7 @@ describe('a query in colours', () => {
     );
   });
 
-  it('tells words of SQL from names, texts and remarks', () => {
+  it('distinguishes SQL keywords from identifiers, strings and comments', () => {
     const kinds = tokensOf("SELECT selecao, 'de from' FROM x -- from").filter(({ kind }) => kind !== 'plain');
     expect(kinds.map(({ kind, text }) => [kind, text])).toEqual([
       ['word', 'SELECT'],
@@ -29,7 +29,7 @@ describe('a query in colours', () => {
   });
 });
 
-describe('the chart of an answer', () => {
+describe('query result chart', () => {
   const answer = (types: Record<string, string>, ...rows: unknown[][]) => ({
     columns: Object.entries(types).map(([name, type]) => ({ name, type })),
     rows,
@@ -37,7 +37,7 @@ describe('the chart of an answer', () => {
     elapsedMs: 1,
   });
 
-  it('has a line for each text, over time', () => {
+  it('draws one line per category over a date axis', () => {
     const types = { area: 'VARCHAR', mes: 'DATE', ordens: 'BIGINT', parte: 'DOUBLE' };
     const found = chartOf(
       answer(types, ['A', '2026-02-01', 5, 0.8], ['A', '2026-01-01', 4, null], ['B', '2026-02-01', 1, 0.5]),
@@ -50,7 +50,7 @@ describe('the chart of an answer', () => {
     });
   });
 
-  it('has a bar for each number, and is none where there is nothing to compare', () => {
+  it('draws bars for numeric columns, and no chart if there is nothing to compare', () => {
     const types = { area: 'VARCHAR', ordens: 'BIGINT' };
     expect(chartOf(answer(types, ['A', 5], ['B', 4]))).toMatchObject({ isTime: false, series: ['ordens'] });
     expect(chartOf(answer(types, ['A', 5]))).toBeNull();

@@ -21,8 +21,8 @@ const moved = {
   certificate,
 } as const;
 
-describe('what is claimed of a migration', () => {
-  it('is that all arrived only with a certificate', () => {
+describe('migration status text', () => {
+  it('says that all rows arrived only if there is a certificate', () => {
     expect(claimOf({ ...moved, losses: [...moved.losses] })).toEqual({
       title: 'Todas as 21.614 linhas chegaram, com 1 perda aceita',
       detail: '70 de 71 colunas são idênticas à origem. A que difere está na lista de perdas.',
@@ -32,14 +32,14 @@ describe('what is claimed of a migration', () => {
     );
   });
 
-  it('is nothing once it was rolled back', () => {
+  it('says that a migration was rolled back or returned to the source', () => {
     expect(claimOf({ ...moved, losses: [], state: 'copied', phase: 'returned' }).title).toBe(
       'As aplicações voltaram à origem',
     );
     expect(claimOf({ ...moved, losses: [], state: 'rolled_back' }).title).toBe('A migração foi desfeita');
   });
 
-  it('names every loss with how much it touched', () => {
+  it('describes a loss with the number of affected values', () => {
     expect(lossWords(loss)).toEqual({
       name: 'Fração de segundo cortada',
       detail: 'dbo.Cota.VendidaEm guardava 100 ns; o destino guarda 1 µs. 404 valores.',

@@ -10,8 +10,8 @@ type Month = CreditModel['figures'][number];
 const month = (name: string, real: number | null, expected: number): Month =>
   ({ month: name, contractsBad: { real, expected } }) as Month;
 
-describe('the figures of a credit model', () => {
-  it('are what was expected only after the last month that is known', () => {
+describe('credit model charts', () => {
+  it('uses expected values only after the last known month', () => {
     const line = lineOf(
       [month('2026-01-01', 0.1, 0.2), month('2026-02-01', 0.3, 0.2), month('2026-03-01', null, 0.4)],
       ({ contractsBad }) => contractsBad?.real,
@@ -26,21 +26,21 @@ describe('the figures of a credit model', () => {
     expect(newest([])).toBeNull();
   });
 
-  it('are told as in Brazil', () => {
+  it('formats months and KS values in Brazilian notation', () => {
     expect([monthName('2026-05-01'), ks(0.4454), ks(null)]).toEqual(['mai/26', '44,5', '–']);
   });
 });
 
-describe('what is said of a credit model', () => {
+describe('credit model status text', () => {
   const alert = (name: 'auc' | 'drift', severity: 'warning' | 'critical') =>
     ({ name, severity, month: '2026-05-01', subject: '', words: '' }) as const;
 
-  it('is that it does well only after it was measured', () => {
+  it('reports a model as healthy only after it has been measured', () => {
     expect(modelWords({ alerts: [], measuredAt: null }).tone).toBe('off');
     expect(modelWords({ alerts: [], measuredAt: '2026-12-22T06:00:00Z' }).tone).toBe('good');
   });
 
-  it('begins with the worst', () => {
+  it('takes the title from the most serious alert', () => {
     const alerts = [alert('drift', 'warning'), alert('auc', 'critical')];
     expect(modelWords({ alerts, measuredAt: '2026-12-22T06:00:00Z' })).toMatchObject({
       tone: 'bad',
@@ -48,7 +48,7 @@ describe('what is said of a credit model', () => {
     });
   });
 
-  it('has words for every objection of the gate', () => {
+  it('translates every objection of the promotion gate', () => {
     const evaluation = {
       bad: 1,
       blind: true,
@@ -62,7 +62,7 @@ describe('what is said of a credit model', () => {
     expect(objections.filter((one) => objectionWords(one) === one)).toEqual([]);
   });
 
-  it('keeps an objection that it does not know', () => {
+  it('translates a known objection and leaves an unknown one unchanged', () => {
     expect(objectionWords('it saw 12 bad outcomes; expected 100 or more')).toBe(
       'Aprendeu com 12 inadimplentes; são precisos 100.',
     );

@@ -15,10 +15,10 @@ it.each([
     { kind: 'model_train' },
     'A última execução de “Treino de modelos” em giro_pj falhou',
   ],
-])('shows names in place of keys: %s', (summary, labels, shown) => {
+])('replaces keys with display names in the alert summary: %s', (summary, labels, shown) => {
   expect(alertSummary({ summary, labels })).toBe(shown);
 });
 
-it('names the queues of orders and reports', () => {
+it('has a display name for every order and report queue', () => {
   expect([...orderQueues, ...reportQueues].filter(({ name }) => queueName(name) === name)).toEqual([]);
 });

@@ -11,7 +11,7 @@ import { problemWords } from '../src/words/problems.ts';
 import { kindTitle, reportGroups } from '../src/words/reports.ts';
 import { violationWords } from '../src/words/violations.ts';
 
-it('the age of the archive is told in words', () => {
+it('formats the archiving age in Portuguese', () => {
   expect(['6mo', '1y', '90d', '1mo', '2y'].map(archiveAge)).toEqual([
     'seis meses',
     'um ano',
@@ -21,11 +21,11 @@ it('the age of the archive is told in words', () => {
   ]);
 });
 
-describe('problems', () => {
+describe('API error messages', () => {
   /** Errors about signed links, ranges and media types, which the portal's own requests never cause. */
   const elsewhere = ['unsupported-media-type', 'link-invalid', 'link-expired', 'range-not-satisfiable'];
 
-  it('of every type of the API have words of their own', () => {
+  it('has a specific message for every API problem type', () => {
     const types = Object.keys(problemTypes).filter((type) => !elsewhere.includes(type));
     const unknown = types.filter(
       (type) => problemWords({ type, status: 400 }).title === 'O pedido não foi aceito',
@@ -33,7 +33,7 @@ describe('problems', () => {
     expect(unknown).toEqual([]);
   });
 
-  it('of other origin are told by their status', () => {
+  it('falls back to a message by HTTP status for unknown problem types', () => {
     expect(problemWords({ type: 'unknown', status: 502 }).title).toContain('indisponível');
     expect(problemWords({ type: 'unknown', status: 400 }).title).toBe('O pedido não foi aceito');
   });
@@ -41,7 +41,7 @@ describe('problems', () => {
 
 const fallback = /^Valor não aceito/;
 
-describe('violations', () => {
+describe('validation messages', () => {
   const parameters = areaSchema.parse(areas[0]);
   const domains = { platforms: [], signatureMethods: [], powers: [] };
   const cpf = '52998224725';
@@ -75,7 +75,7 @@ describe('violations', () => {
     },
   ];
 
-  it.each(bodies)('of an order %# are told in Portuguese', (body) => {
+  it.each(bodies)('translates the violations of invalid order %# into Portuguese', (body) => {
     const { request, violations } = parseOrderRequest(body);
     const all = [...violations, ...checkStandards(request, parameters, domains)];
     expect(all.length).toBeGreaterThan(0);
@@ -84,7 +84,7 @@ describe('violations', () => {
     );
   });
 
-  it('of a report are told in Portuguese', () => {
+  it('translates the violations of report requests into Portuguese', () => {
     const requests = [
       {},
       ...reportKinds.map(({ name: kind }) => ({ kind, format: 'csv' })),
@@ -98,18 +98,18 @@ describe('violations', () => {
     );
   });
 
-  it('that are new are shown as the API says them', () => {
+  it('quotes an unknown violation in a generic message', () => {
     expect(violationWords('expected the moon')).toBe('Valor não aceito (expected the moon).');
   });
 });
 
-it('every kind of report has a place in the gallery and a title', () => {
+it('gives every report kind a gallery entry and a title', () => {
   const shown = reportGroups.flatMap(({ kinds }) => kinds.map(({ kind }) => kind));
   expect(shown.toSorted()).toEqual(reportKinds.map(({ name }) => name).toSorted());
   expect(shown.filter((kind) => kindTitle(kind) === kind)).toEqual([]);
 });
 
-it('the demo people cover each way of using the portal', () => {
+it('has demo users for the order, review and report scopes', () => {
   const all = new Set(demoPeople.flatMap(({ scopes }) => scopes));
   for (const scope of ['orders:read', 'orders:write', 'orders:review', 'reports:write'])
     expect(all).toContain(scope);

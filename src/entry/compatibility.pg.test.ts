@@ -24,7 +24,7 @@ const rights = async (...args: string[]) =>
     ).stdout,
   );
 
-it('`report rights` withdraws from the report routes only', async () => {
+it('`report rights` withdraws access to the report routes only', async () => {
   const as = await desk.token('CRD02', 'orders:read reports:read');
   const answers = (path: string, status: number) =>
     eventually(
@@ -45,20 +45,20 @@ it('`report rights` withdraws from the report routes only', async () => {
   await answers('/v1/reports', 200);
 });
 
-it('accepts a body of 1 MiB, and not a byte more', async () => {
+it('accepts a body of exactly 1 MiB and rejects a larger one', async () => {
   const post = async (bytes: number) =>
     (await desk.call('POST', '/v1/orders', { body: JSON.stringify(orderOf('alone')).padEnd(bytes) })).status;
   expect([await post(1_048_576), await post(1_048_577)]).toEqual([201, 413]);
 });
 
-it('with partner contract 1, checks no civil status and makes no newer calls', async () => {
+it('skips the civil status check and newer partner calls under partner contract 1', async () => {
   const incapable = sandboxCases().find(({ expect }) => expect.failureReason === 'person_incapable');
   expect((await desk.decide(incapable.request)).status).toBe('completed');
   const call = { requestId: 'req_1', signal: new AbortController().signal };
   expect((await desk.parts.partners.companies(['12ABC34501DE35'], call)).value).toEqual([]);
 });
 
-it('deletes only the evidence at the end of the retention period, until told otherwise', async () => {
+it('deletes only the evidence after the retention period, unless ORDER_RETENTION is orders', async () => {
   const { orderKey } = await desk.decide(orderOf('alone'));
   const { db, log, config } = desk.parts;
   const after = (years: number, retention = config.ORDER_RETENTION) =>
@@ -70,7 +70,7 @@ it('deletes only the evidence at the end of the retention period, until told oth
   expect((await desk.call('GET', `/v1/orders/${orderKey}`)).status).toBe(404);
 });
 
-it("writes reports in UTC and without the desk's orders on request", async () => {
+it('writes reports in UTC or without current orders if the options ask for it', async () => {
   const { createdAt } = await desk.decide(orderOf('alone'));
   const as = await desk.token('CRD01', 'reports:read reports:write');
   const make = async (format: string, options: object) => {

@@ -12,9 +12,9 @@ const run = (args: readonly string[], stdout: 'pipe' | number = 'pipe') =>
     env: { ...process.env, LASTRO_HOME: '/nowhere/lastro' },
   });
 
-describe('a command line', () => {
+describe('lastro CLI', () => {
   it.each([['nonsense'], ['__proto__'], ['config', '--nope'], []])(
-    'that is wrong ends with 2 and plain words on standard error: %s',
+    'exits with 2 and a message without a stack trace on invalid usage: %s',
     (...args) => {
       const { status, stdout, stderr } = run(args);
       expect([status, stdout]).toEqual([2, '']);
@@ -23,12 +23,15 @@ describe('a command line', () => {
     },
   );
 
-  it.skipIf(!existsSync('/dev/full'))('whose answer finds a full disk says so and ends with 1', () => {
-    const full = openSync('/dev/full', 'w');
-    const { status, stderr } = run(['config'], full);
-    closeSync(full);
-    expect(status).toBe(1);
-    expect(stderr).toMatch(/^lastro: cannot write to standard output: ENOSPC/);
-    expect(stderr).not.toMatch(/^\s+at /m);
-  });
+  it.skipIf(!existsSync('/dev/full'))(
+    'exits with 1 and a message if standard output is on a full disk',
+    () => {
+      const full = openSync('/dev/full', 'w');
+      const { status, stderr } = run(['config'], full);
+      closeSync(full);
+      expect(status).toBe(1);
+      expect(stderr).toMatch(/^lastro: cannot write to standard output: ENOSPC/);
+      expect(stderr).not.toMatch(/^\s+at /m);
+    },
+  );
 });

@@ -5,14 +5,14 @@ import { describePortError, listenError, servesPort } from './ports.ts';
 
 const place = { port: 8080, what: 'the API', advice: 'LASTRO_PORT to a free port' };
 
-describe('an address that can not be had', () => {
+describe('describePortError', () => {
   it.each([
     ['EADDRINUSE', '127.0.0.1', /^127\.0\.0\.1:8080, .* in use by another program\. Set LASTRO_PORT/],
     ['EACCES', '::1', /^\[::1\]:8080, .* requires privileges .* Set LASTRO_PORT/],
     ['EADDRNOTAVAIL', '8.8.8.8', /not an address of this machine\. Set LASTRO_HOST/],
     ['ENOTFOUND', 'nowhere', /host name that does not resolve\. Set LASTRO_HOST/],
     ['EOTHER', '127.0.0.1', /something else\. Set LASTRO_PORT/],
-  ])('%s: says what to set', (code, host, words) => {
+  ])('names the setting to change for %s', (code, host, words) => {
     const { message } = describePortError(Object.assign(new Error('something else'), { code }), {
       host,
       ...place,
@@ -21,7 +21,7 @@ describe('an address that can not be had', () => {
   });
 });
 
-describe('a port in use', () => {
+describe('servesPort', () => {
   const server = createServer((request, response) =>
     response.writeHead(request.url === '/livez' ? 200 : 404).end(),
   );
@@ -38,7 +38,7 @@ describe('a port in use', () => {
 
   const recordOf = (api: string) => ({ pid: 1, api, sandbox: null, startedAt: '2026-01-01T00:00:00Z' });
 
-  it('is our own where the one of the record answers there, under whatever name', async () => {
+  it('recognises a port as its own only if the recorded API responds on it, under any host name', async () => {
     expect((await listenError('127.0.0.1', port))?.code).toBe('EADDRINUSE');
     expect(await servesPort(recordOf(`http://127.0.0.1:${port}`), port)).toBe(true);
     expect(await servesPort(recordOf(`http://localhost:${port}`), port)).toBe(true);

@@ -8,7 +8,7 @@ it.each([
   [{ OBJECT_STORE: 's3://lake/desk' }, 'OIDC_ISSUER is not set'],
   [{ PARTNERS_URL: 'https://partners.example' }, 'OIDC_ISSUER is not set'],
 ])(
-  'beside a real system the sandbox, whose secrets are public, stands in for nothing: %o',
+  'does not start the sandbox, whose secrets are public, if a real system is configured: %o',
   async (env, words) => {
     const { signal } = new AbortController();
     await expect(up({ config: parseConfig(env), stderr: new PassThrough(), signal })).rejects.toThrow(words);

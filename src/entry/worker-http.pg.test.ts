@@ -20,15 +20,15 @@ afterAll(async () => {
 const ask = (path: string, headers: Record<string, string> = {}): Promise<Response> =>
   fetch(`http://127.0.0.1:${health.port}${path}`, { headers });
 
-describe("a worker's own port", () => {
-  it('says whether it lives and can work, and nothing of the API', async () => {
+describe('worker health server', () => {
+  it('serves /livez and /readyz but no API routes', async () => {
     expect((await ask('/livez')).status).toBe(200);
     expect((await ask('/readyz')).status).toBe(200);
     for (const path of ['/v1/orders', '/docs', '/openapi.json', '/'])
       expect((await ask(path)).status).toBe(404);
   });
 
-  it('shows metrics on this machine, and elsewhere to holders of a scope', async () => {
+  it('serves metrics to local requests, and to others only with the ops:read scope', async () => {
     const here = await ask('/metrics');
     expect([here.status, (await here.text()).includes('lastro_')]).toEqual([200, true]);
     // A proxied request counts as remote, whatever address it claims.

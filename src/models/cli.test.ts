@@ -4,7 +4,7 @@ import { runCommand } from '../../test/services/command-line.ts';
 import { register } from './cli.ts';
 
 it.each(['train', 'monitor'])(
-  'model %s refuses a day that there is not, before it reads anything',
+  'model %s rejects a nonexistent --as-of date before reading any data',
   async (command) => {
     const run = runCommand(register, ['model', command, 'giro_pj', '--as-of', '2026-02-31'], {
       pool: new pg.Pool(),

@@ -61,12 +61,12 @@ const messagesOf = async (about: string): Promise<object[]> => {
   return rows.map(({ corpo }) => JSON.parse(corpo) as object);
 };
 
-test('the same bytes are the same version', async () => {
+test('returns the existing version when an identical artefact is stored again', async () => {
   expect(await givenVersion(desk.db)).toEqual(first);
 });
 
-describe('versions in charge', () => {
-  test('whoever asks finds one champion, while others put versions in charge', async () => {
+describe('champion and challenger roles', () => {
+  test('always has exactly one champion during concurrent promotions', async () => {
     const found = new Set<number | undefined>();
     let isOver = false;
     const asking = (async () => {
@@ -89,7 +89,7 @@ describe('versions in charge', () => {
     ).rejects.toThrow('model_roles_one_at_a_time');
   });
 
-  test('the gate is overruled by name only, and going back twice brings back none that was left', async () => {
+  test('overrules the gate only on request, and never rolls back to a version that was rolled back', async () => {
     const post = (path: string, body: object) =>
       call<ModelView>('POST', `/v1/models/${model}/${path}`, 'models:write', body);
     const given = { version: 2, reason: 'Comitê' };
@@ -110,7 +110,7 @@ describe('versions in charge', () => {
     expect((await messagesOf(model)).at(-1)).toMatchObject({ type: 'model.promoted', model, version: 1 });
   });
 
-  test('the page of a model says who decides', async () => {
+  test('shows the champion in the model, version and list responses, only to the owning area', async () => {
     const read = await call<ModelView>('GET', `/v1/models/${model}`, 'models:read');
     expect(read.body).toMatchObject({ champion: { number: 1 }, months: 6, cutOff: 560, figures: [] });
     const versions = await call<{ items: object[] }>('GET', `/v1/models/${model}/versions`, 'models:read');
@@ -126,8 +126,8 @@ describe('versions in charge', () => {
   });
 });
 
-describe('a decision', () => {
-  test('has its reasons, is kept before it is answered, and is not made twice', async () => {
+describe('credit decisions', () => {
+  test('stores a decision with its reasons and replays it for the same idempotency key', async () => {
     const answer = await decide(application, { 'idempotency-key': 'um' });
     expect(answer.status).toBe(201);
     expect(answer.body).toMatchObject({
@@ -156,7 +156,7 @@ describe('a decision', () => {
       .toMatchObject({ type: 'credit.decided', decisionId, applicationId: 'p-1' });
   });
 
-  test('asks for what the version reads: absent, of another kind and what can not be kept is told', async () => {
+  test('rejects missing variables, values of the wrong type and unstorable text', async () => {
     const answer = await decide({ ...application, variables: { uso: 'muito' } });
     expect(answer.status).toBe(422);
     expect(answer.body).toMatchObject({
@@ -171,7 +171,7 @@ describe('a decision', () => {
     expect((await decide({ ...application, applicationId: 'a\0' })).status).toBe(422);
   });
 
-  test('is made though the version beside it can not be asked', async () => {
+  test('decides an application even if the challenger fails to score it', async () => {
     const onnx = { file: 'bm8gbW9kZWw=', inputs: [], usual: {}, learnedUntil: '2026-01-01' };
     const broken = await givenVersion(desk.db, { onnx });
     const given = { by: 'ana', reason: 'teste' };
@@ -188,7 +188,7 @@ describe('a decision', () => {
     ]);
   });
 
-  test('is looked at again where a person asks, and answered by a person, once', async () => {
+  test('opens a review on request and lets only a person answer it, once', async () => {
     const { decisionId } = (await decide({ ...application, applicationId: 'p-2' })).body;
     const path = `/v1/decisions/${decisionId}/review`;
     const asked = await call<DecisionView>('POST', path, 'models:decide', { request: 'Foram contestados.' });
@@ -222,7 +222,7 @@ describe('a decision', () => {
     ]);
   });
 
-  test('goes after the term of its area, unless a review waits or a legal hold stands', async () => {
+  test('deletes decisions after the retention period unless a review is open or a legal hold applies', async () => {
     const kept = (await decide({ ...application, applicationId: 'p-5' })).body;
     await call('POST', `/v1/decisions/${kept.decisionId}/review`, 'models:decide', { request: 'Por quê?' });
     const removedAfter = (days: number, change = {}) =>
@@ -245,7 +245,7 @@ describe('a decision', () => {
   });
 });
 
-test('a look that finds a reason has a version learned, and tells those who watch the desk', async () => {
+test('exports critical alerts as a metric and queues retraining if monitoring found a reason', async () => {
   const alerts = [
     { name: 'auc', severity: 'critical' },
     { name: 'drift', severity: 'warning' },

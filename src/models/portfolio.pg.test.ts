@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => close?.());
 
-test('a version is learned, kept with its snapshots, and is the same when it is learned again', async () => {
+test('reproduces a version from its tagged snapshots after the table has changed', async () => {
   const { version, role } = await trainModel(deps, model, { asOf: '2025-10-01', reason: 'teste' });
   expect({ role, objections: version.objections }).toEqual({ role: null, objections: [] });
   expect(version.evaluation.auc).toBeGreaterThan(0.75);
@@ -42,7 +42,7 @@ test('a version is learned, kept with its snapshots, and is the same when it is 
   );
 });
 
-test('a shock is noticed when outcomes can tell, and is a reason for a new version when it lasts', async () => {
+test('raises a critical alert and asks for retraining once matured outcomes show a lasting shock', async () => {
   const found = await monitorModel(deps, model, { asOf: '2026-08-01' });
   const { alerts = [], figures = [] } = found?.report ?? {};
   expect(alerts).toContainEqual(expect.objectContaining({ month: '2025-12-01', severity: 'critical' }));
@@ -64,7 +64,7 @@ test('a shock is noticed when outcomes can tell, and is a reason for a new versi
   await told.close();
 });
 
-test('what can not be pinned is refused: a view, and a version that the SQL names', async () => {
+test('rejects SQL that cannot be pinned to snapshots: a view or an AT clause', async () => {
   const snapshots = (applications: string) => currentSnapshots(deps, { ...model, applications });
   await deps.pool.query(`INSERT INTO lake_views VALUES ('gold.vista', 'x', 'SELECT 1')`);
   await expect(snapshots('FROM gold.vista')).rejects.toThrow('query its underlying tables');

@@ -55,7 +55,7 @@ export const companyTests = (): void => {
     expect(await inaccessible()).toEqual([]);
   });
 
-  it('shows that a past day dismisses, and that a clause sends orders to review', async () => {
+  it('treats a past end date as a dismissal, and warns that a reviewed clause sends orders to review', async () => {
     await as('Ana Moreira', '/empresas/nova');
     await page.getByLabel('Razão social').fill('Metalúrgica Serra Ltda');
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(7));

@@ -51,7 +51,7 @@ const askForReview = async (): Promise<void> => {
 };
 
 export const dataTests = (): void => {
-  it('has a person answer for a credit decision, and for the version that decides', async () => {
+  it('lets a user answer a credit review, promote a model version and roll it back', async () => {
     await trainTwo();
     await askForReview();
     await as('Renata Prado', '/modelos');
@@ -77,7 +77,7 @@ export const dataTests = (): void => {
     await page.getByText(/^Versão 1, em produção/).waitFor();
   });
 
-  it('gives the certificate of a migration to whoever wants to check it', async () => {
+  it('shows a verified migration and downloads its certificate', async () => {
     const fixture = await openMigrationFixture(
       `CREATE TABLE dbo.Grupo (Codigo char(6) NOT NULL PRIMARY KEY, Prazo smallint NOT NULL);
 GO

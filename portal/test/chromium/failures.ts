@@ -3,7 +3,7 @@ import { orderOf } from '../../../test/services/desk.ts';
 import { as, button, desk, go, heading, overhangOnPhone, page } from './fixture.ts';
 
 export const failureTests = (): void => {
-  it('goes on telling what changes after a connection that was refused', async () => {
+  it('resumes live updates after the event stream responds with 503', async () => {
     await page.route('**/v1/events*', (route) => route.fulfill({ status: 503 }), { times: 1 });
     await as('Ana Moreira', '/ordens');
     await page.getByText(/^Sem conexão/).waitFor();
@@ -33,7 +33,7 @@ export const failureTests = (): void => {
     await page.unroute('**/v1/operations');
   });
 
-  it('has room for a name of any length', async () => {
+  it('fits a very long company name on a phone', async () => {
     const name = `Companhia${'Interestadual'.repeat(12)} de Participações`;
     const { orderKey } = await desk.decide(orderOf('joint'));
     await page.route(/\/v1\/(orders|search)/, async (route) => {

@@ -33,7 +33,7 @@ const save = async (name: string, body: ArrayBuffer): Promise<string> => {
 };
 
 export const formatTests = (): void => {
-  it('tells people the same day, time, value and names in every format, and machines the exact ones', async () => {
+  it('shows the same date, time, amount and names in every display format, and exact values in data formats', async () => {
     const contractId = 'CT-VIRADA';
     const { orderKey, decidedAt } = await desk.decide(
       orderOf('joint', { contractId, amountCents: 123_456_789 }),

@@ -37,7 +37,7 @@ const quorumFalls = async (): Promise<void> => {
 const powersFail = () => desk.sandbox.faults.add({ partner: 'powers', kind: 'outage' });
 
 export const journeyTests = (): void => {
-  it('leads who owns the product from a falling share of quorum to the orders behind it', async () => {
+  it('drills down from a falling quorum share to the orders behind it', async () => {
     await quorumFalls();
     await as('Clara Nogueira', '/indicadores');
     await page.getByText(/^queda de \d/).waitFor();
@@ -56,7 +56,7 @@ export const journeyTests = (): void => {
 };
 
 export const outageTests = (): void => {
-  it('tells who is on call that a partner is away, what waits for it, and that it is back', async () => {
+  it('shows a partner outage within five seconds, the orders waiting for it, and the recovery', async () => {
     desk.parts.alerts.start();
     await openPageApart();
     await page.clock.install();

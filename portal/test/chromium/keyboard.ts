@@ -51,7 +51,7 @@ const open = async (name: string): Promise<void> => {
 };
 
 export const orderByKeyboardTests = (): void => {
-  it('lets who has no mouse sign in, create an order, find another one and cancel it after a second thought', async () => {
+  it('supports signing in, creating an order, and finding and cancelling another by keyboard only', async () => {
     const { orderKey } = await desk.until(
       (await desk.place(orderOf('unread_restriction', { contractId: 'TECLADO-1' }))).orderKey,
       isWaiting,
@@ -103,7 +103,7 @@ export const orderByKeyboardTests = (): void => {
 };
 
 export const dutyByKeyboardTests = (): void => {
-  it('lets who has no mouse settle a review, ask for a report, take an alert and send again what has stopped', async () => {
+  it('supports reviewing an order, requesting a report, acknowledging an alert and redriving dead jobs by keyboard only', async () => {
     await desk.until((await desk.place(orderOf('other_reservation'))).orderKey, isWaiting);
     const hook = `${desk.sandbox.url}/sandbox/webhooks/teclado?status=410&times=1`;
     await desk.decide(orderOf('alone', { callbackUrl: hook }));

@@ -19,7 +19,7 @@ export const fillOrder = async (
 const orders = async (): Promise<number> => (await desk.db.query('SELECT 1 FROM envelopes')).rowCount ?? 0;
 
 export const newOrderTests = (): void => {
-  it('takes an order from the form to its verdict: every mistake at its field, and one order for two clicks', async () => {
+  it('shows each validation error at its field, simulates the order, and creates only one on a double click', async () => {
     await as('Ana Moreira', '/ordens/nova');
     await page.getByLabel('O que será assinado').waitFor();
     await button('Criar ordem Ctrl ↵').click();
@@ -62,7 +62,7 @@ export const newOrderTests = (): void => {
     await verdict(who).waitFor();
   });
 
-  it('promises no signature where there would be no quorum, and says what resolves it', async () => {
+  it('warns that nobody will be asked to sign an order without quorum, and shows the remedies', async () => {
     await as('Ana Moreira', '/ordens/nova');
     await fillOrder(demo('all_reserved').company.cnpj);
     await verdict('Hoje ninguém pode assinar por esta empresa').waitFor();
@@ -77,7 +77,7 @@ export const newOrderTests = (): void => {
     expect(await page.getByLabel('Valor').inputValue()).toBe('125.000,00');
   });
 
-  it('shows who could sign by a clause, and sends it where the area does not consult powers', async () => {
+  it('previews the signers of a declared clause and submits it if the area does not look up powers', async () => {
     await as('Ana Moreira', '/ordens/nova');
     // Use a platform that does not require account access, because these people are not operators of any
     // account.
@@ -110,7 +110,7 @@ export const newOrderTests = (): void => {
     await verdict('Carlos e Débora assinam em conjunto').waitFor();
   });
 
-  it('keeps a filled form over a reload, a session that ends, a failed simulation and a lost answer: there is one order', async () => {
+  it('keeps the form through a reload, session expiry, a failed simulation and a lost response, and creates one order', async () => {
     await as('Ana Moreira', '/ordens/nova');
     await fillOrder('12ABC34501DE35');
     await page.reload();

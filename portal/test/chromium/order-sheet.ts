@@ -30,7 +30,7 @@ const openFile = (name: string): Promise<void> =>
     .setInputFiles(fileURLToPath(new URL(`../../../test/fixtures/files/planilha/${name}`, import.meta.url)));
 
 export const orderSheetTests = (): void => {
-  it('creates the rows of a spreadsheet after corrections in place, once, also after a lost answer and a reload', async () => {
+  it('creates each corrected spreadsheet row exactly once, even after a lost response and a reload', async () => {
     await openSheet();
     const [good, without] = [demo('alone').company.cnpj, demo('all_reserved').company.cnpj];
     await paste(
@@ -62,7 +62,7 @@ export const orderSheetTests = (): void => {
     expect(await orders()).toBe(before + 2);
   });
 
-  it('shows the sheet and the columns of a file, lets the person change them, and warns of repeated rows', async () => {
+  it("lets the user change a file's sheet and columns, and warns about duplicate rows", async () => {
     await openSheet();
     await openFile('aba-oculta.xlsx');
     await page.getByText('aba-oculta.xlsx, aba Dezembro: 1 linha lida').waitFor();

@@ -106,7 +106,7 @@ const decisionTests = (): void => {
 };
 
 export const orderTests = (): void => {
-  it('finds a company by its name, looks at its order without leaving the list, and opens it, by keyboard', async () => {
+  it('finds a company by name, previews its order from the list and opens it, by keyboard', async () => {
     await desk.decide(orderOf('joint', { contractId: 'CT-1' }));
     await as('Ana Moreira', '/ordens');
     await link('Aurora Alimentos S.A.').first().waitFor();
@@ -141,7 +141,7 @@ export const orderTests = (): void => {
     await keys.waitFor({ state: 'detached' });
   });
 
-  it('names nobody as a signer where a rule forbids the act', async () => {
+  it('shows no signers if a rule forbids the act', async () => {
     const { orderKey } = await desk.decide(orderOf('forbidden'));
     await as('Ana Moreira', `/ordens/${orderKey}`);
     await verdict('A empresa proíbe este ato').waitFor();
@@ -149,7 +149,7 @@ export const orderTests = (): void => {
     expect(await signers.count()).toBe(0);
   });
 
-  it('asks anew for an order that changes while it is first asked for', async () => {
+  it('refetches an order that changes while its first request is in flight', async () => {
     const { orderKey } = await desk.until(
       (await desk.place(orderOf('unread_restriction'))).orderKey,
       isWaiting,
@@ -163,7 +163,7 @@ export const orderTests = (): void => {
     await verdict(/^Cancelada/).waitFor();
   });
 
-  it('shows what others wrote as text, and says when the API is away', async () => {
+  it('renders HTML in user input as text, and shows an error if the API is unreachable', async () => {
     const contractId = '<img src=x onerror="document.title=1">';
     const { orderKey } = await desk.decide(orderOf('alone', { contractId }));
     await as('Ana Moreira', `/ordens/${orderKey}`);

@@ -14,7 +14,7 @@ const pages: readonly (readonly [path: string, text: string])[] = [
 ];
 
 export const pageTests = (): void => {
-  it('is accessible on every page', async () => {
+  it('has no accessibility violations on the remaining pages', async () => {
     await as('Renata Prado');
     const found: Record<string, string[]> = {};
     for (const [path, text] of pages) {

@@ -4,7 +4,7 @@ import { demo } from '../../../test/services/desk.ts';
 import { as, button, go, heading, inaccessible, link, page } from './fixture.ts';
 
 export const reportTests = (): void => {
-  it('says that an archived order is available by report only, and leads to the file', async () => {
+  it('offers a report for an archived order and downloads its file', async () => {
     await as('Ana Moreira', '/ordens/ord_antiga');
     await page.getByText('Esta ordem está arquivada').waitFor();
     expect(await inaccessible()).toEqual([]);
@@ -28,7 +28,7 @@ export const reportTests = (): void => {
     expect(await inaccessible()).toEqual([]);
   });
 
-  it('shows a client of the bank only reports and its companies, and the server decides which', async () => {
+  it('shows a bank client only reports and companies, and rejects a report on another company', async () => {
     await as('Davi Pacheco');
     await heading('Relatórios').waitFor();
     expect(
@@ -48,7 +48,7 @@ export const reportTests = (): void => {
     await page.getByText(/^Pronto, [1-9]\d* linhas?/).waitFor();
   });
 
-  it('waits for a slow list of areas, and asks for no area in words', async () => {
+  it('shows a loading select instead of a text field while the area list is slow', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     await page.route('**/v1/areas', async (route) => {
       await promise;

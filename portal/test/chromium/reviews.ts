@@ -5,7 +5,7 @@ import { as, button, desk, go, inaccessible, link, page, verdict } from './fixtu
 import { fillOrder } from './new-order.ts';
 
 export const reviewTests = (): void => {
-  it('lets a second person settle a doubt, but not who created the order', async () => {
+  it('lets a second person review an order, but not its creator', async () => {
     const waiting = await desk.until((await desk.place(orderOf('other_reservation'))).orderKey, isWaiting);
     await as('Bruno Tavares', `/revisao/${waiting.orderKey}`);
     await page.locator('blockquote').getByText('Depende de autorização prévia do conselho').waitFor();
@@ -52,7 +52,7 @@ export const reviewTests = (): void => {
     await page.getByText('Outra pessoa precisa revisar esta ordem').waitFor();
   });
 
-  it('keeps an answer for its contract, and lets a second person approve a higher ceiling', async () => {
+  it('reuses a review answer for the same contract, and lets a second person approve a higher ceiling', async () => {
     const place = async (amountCents: number) => {
       const { orderKey } = await desk.place(
         orderOf('other_reservation', { contractId: 'CT-77', amountCents }),

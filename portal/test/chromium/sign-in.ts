@@ -4,7 +4,7 @@ import { button, desk, enterAs, heading, inaccessible, page, visitAsStranger } f
 const enter = () => button('Entrar com a conta do banco');
 
 export const signInTests = (): void => {
-  it('signs a person in, back to the page they came for, and keeps no token', async () => {
+  it('signs a user in, returns to the requested page, and stores no token in the browser', async () => {
     await visitAsStranger('/portal/ordens?visao=sem-quorum');
     await enter().click();
     await enterAs('Ana Moreira');
@@ -25,7 +25,7 @@ export const signInTests = (): void => {
     expect(await inaccessible()).toEqual([]);
   });
 
-  it('refuses an answer of the issuer that it did not ask for', async () => {
+  it('rejects a sign-in callback that the browser did not initiate', async () => {
     const { issuer } = desk.sandbox;
     await visitAsStranger(`/session/callback?code=stolen&state=x&iss=${encodeURIComponent(issuer)}`);
     await page.getByText('Não foi possível entrar').waitFor();

@@ -44,11 +44,11 @@ const visit = async (token: string, subject: string): Promise<void> => {
   await eventually('the caller', async () => (await wasSeen(desk.db, 'portal', [subject])) || undefined);
 };
 
-describe('withdrawing from a person', () => {
+describe('access withdraw for a person', () => {
   it.each([
     ['maria', ['portal', '--subject', 'maria']],
     ['joana', ['--subject', 'Joana@bank.example']],
-  ])('finds %s by name, and still applies after a rename', async (name, args) => {
+  ])('finds the user %s by name and keeps the withdrawal in force after a rename', async (name, args) => {
     const token = await person(name);
     await visit(token, `id-of-${name}`);
     const { stdout, stderr } = await access('withdraw', ...args, '--reason', 'x', '--json');
@@ -59,13 +59,13 @@ describe('withdrawing from a person', () => {
     expect(await status(await person('colleague'))).toBe(200);
   });
 
-  it('warns if Lastro has never seen them, and applies when they come', async () => {
+  it('warns about an unknown user and applies the withdrawal on their first request', async () => {
     const { stderr } = await access('withdraw', 'portal', '--subject', 'nova', '--reason', 'x');
     expect(stderr).toContain('WARNING: Lastro has no record of nova on the client portal');
     await refused(await person('nova'));
   });
 
-  it('refuses a name that two people have had, and a withdrawal from everyone', async () => {
+  it('rejects an ambiguous user name and a withdrawal from all clients', async () => {
     for (const sub of ['one', 'two']) await visit(await person('silva', sub), sub);
     await expect(access('withdraw', '--subject', 'silva', '--reason', 'x')).rejects.toThrow(
       'several subjects',
@@ -74,7 +74,7 @@ describe('withdrawing from a person', () => {
   });
 });
 
-it('a role that reads everywhere does not let another role write everywhere', async () => {
+it("does not extend one role's write scope to another role's areas", async () => {
   const answer = await desk.call('POST', '/v1/orders', { as: await person('ana'), body: orderOf('joint') });
   expect(answer.status).toBe(403);
 });
@@ -93,7 +93,7 @@ it.each([
       settlements: [{ kind: 'rule', party: 0, rule: 'r', outcome: 'applies' }],
     },
   ],
-])('a service account cannot be the second person at %s', async (path, body) => {
+])('rejects a service account as the second person at %s', async (path, body) => {
   const as = await issuer.token({
     aud: 'lastro',
     azp: 'motor',
@@ -108,7 +108,7 @@ it.each([
 });
 
 describe('access explain', () => {
-  it('shows the rights, their sources and what was ignored', async () => {
+  it("shows a token's rights, their sources and the ignored claims", async () => {
     const { stdout } = await access('explain', await person('ana'));
     expect(stdout).toContain('kind      person (the claim auth_time shows a sign-in)');
     expect(stdout).toContain('from      role cards: orders:write in CRD02');
@@ -116,7 +116,7 @@ describe('access explain', () => {
     expect(stdout).toContain('not mapped: offline_access');
   });
 
-  it('says why a token is refused', async () => {
+  it('explains why a token is rejected', async () => {
     await expect(access('explain', await issuer.token({ aud: 'account', sub: 'x' }))).rejects.toThrow(
       'expected the audience ("aud") lastro, found account',
     );

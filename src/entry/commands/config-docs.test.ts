@@ -4,12 +4,12 @@ import { parseConfig } from '../../platform/config.ts';
 import { configurationDocs, effectiveSettings } from './config-docs.ts';
 
 describe('docs/configuration.md', () => {
-  it('is what the list of settings says (npx lastro config docs > docs/configuration.md)', async () => {
+  it('matches the settings definitions (regenerate with npx lastro config docs > docs/configuration.md)', async () => {
     const written = await readFile(new URL('../../../docs/configuration.md', import.meta.url), 'utf8');
     expect(written).toBe(configurationDocs());
   });
 
-  it('tells each kind of value and its default', () => {
+  it('documents the accepted values and default of each type of setting', () => {
     const docs = configurationDocs();
     expect(docs).toContain('| integer, 0 to 65535 | `8080` |');
     expect(docs).toContain('| integer, 1 or more |');
@@ -19,7 +19,7 @@ describe('docs/configuration.md', () => {
 });
 
 describe('effectiveSettings', () => {
-  it('hides secrets and says where a value came from', () => {
+  it('hides secrets and reports the source of each value', () => {
     const env = {
       DATABASE_URL: 'postgres://lastro:hush@db/lastro',
       LASTRO_PORT: '9090',

@@ -28,7 +28,7 @@ const diagnosed = async (env: NodeJS.ProcessEnv) => {
 };
 
 describe('diagnose', () => {
-  it('starts and makes nothing', async () => {
+  it('checks a new installation without creating any files', async () => {
     const of = await diagnosed({});
     expect(of('node')).toMatchObject({ status: 'ok', group: 'installed' });
     expect(of('postgres binaries')?.found).toContain('PostgreSQL) 18.');
@@ -36,7 +36,7 @@ describe('diagnose', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('fails for configured systems that do not answer, with what to do', async () => {
+  it('fails with advice for each configured system that is unreachable', async () => {
     const closed = `127.0.0.1:${await freePort()}`;
     const dead = `http://${closed}`;
     await writeFile(join(folder, 'a-file'), '');
@@ -59,7 +59,7 @@ describe('diagnose', () => {
     expect(JSON.stringify(of('database'))).not.toContain('hush');
   });
 
-  it('tells an issuer from a server that is none, and a port that is in use', async () => {
+  it('distinguishes an OIDC issuer from another server, and warns about a port in use', async () => {
     const server = createServer((request, response) => {
       const discovery = request.url === '/good/.well-known/openid-configuration';
       response.end(
@@ -81,7 +81,7 @@ describe('diagnose', () => {
     await new Promise((resolve) => server.close(resolve));
   });
 
-  it('knows the data of a newer PostgreSQL', async () => {
+  it('fails if the data folder was created by a newer PostgreSQL', async () => {
     const data = join(folder, 'home', 'postgres', 'data');
     await mkdir(data, { recursive: true });
     await writeFile(join(data, 'PG_VERSION'), '99\n');
@@ -98,7 +98,7 @@ describe('diskFinding', () => {
     [50, 'fail'],
     [1_000, 'warn'],
     [50_000, 'ok'],
-  ])('%d MB free is %s', (megabytes, status) => {
+  ])('rates %d MB of free space as %s', (megabytes, status) => {
     expect(diskFinding(megabytes * 1024 * 1024).status).toBe(status);
   });
 });

@@ -64,7 +64,7 @@ const decidedOrder = async (cpf) => {
 
 const everything = ['mail', 'message', 'object', 'order'];
 
-describe('lastro erase, on the desk', () => {
+describe('lastro erase for orders in PostgreSQL', () => {
   it('erases a decided order with all its copies once its retention period has ended', async () => {
     const cpf = cpfOfPerson('somebody');
     const [ended, current] = [await decidedOrder(cpf), await decidedOrder(cpf)];
@@ -103,7 +103,7 @@ describe('lastro erase, on the desk', () => {
   });
 });
 
-describe('lastro erase, in the archive', () => {
+describe('lastro erase for archived orders', () => {
   const archive = async (item) => {
     await dynamo.load([item]);
     await run(registerWith({ issuedReports: async () => [] }), ['archive', 'run']);

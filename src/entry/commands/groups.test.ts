@@ -33,8 +33,8 @@ const leavesOf = (command: Command, parents: readonly Command[] = []): Leaf[] =>
     : command.commands.flatMap((inner) => leavesOf(inner, [...parents, command]));
 };
 
-describe('every command', () => {
-  it('of the list is there, and says in its help what it does, with an example there or above', async () => {
+describe('command groups', () => {
+  it("registers every listed command with a description and an example in its own or a parent's help", async () => {
     const program = await loadAll();
     expect(program.commands.map((command) => command.name()).sort()).toEqual(
       Object.keys(commandGroups).sort(),

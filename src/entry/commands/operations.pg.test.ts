@@ -27,7 +27,7 @@ const json = async <T>(register: RegisterCommands, ...args: string[]): Promise<T
   JSON.parse(await run(register, ...args, '--json')) as T;
 
 describe('lastro jobs', () => {
-  it('shows depths and dead jobs with the reason, and gives them another chance', async () => {
+  it('shows queue depths and dead jobs with their errors, and redrives a dead job', async () => {
     const lost = { orderKey: 'ord_00000000000000000000000000', requestId: 'req_test', attempt: 0 };
     await transaction(desk.db, (tx) => desk.parts.jobs.enqueue(tx, assemblyQueue, lost));
     const [dead] = await eventually('the dead job', async () => {
@@ -50,7 +50,7 @@ describe('lastro jobs', () => {
     });
   });
 
-  it('says which queues there are', async () => {
+  it('lists the valid queues when given an unknown one', async () => {
     await expect(run(registerJobs, 'jobs', 'redrive', 'nothing')).rejects.toThrow(
       /expected a queue \(assembly, .*found nothing/,
     );
@@ -58,7 +58,7 @@ describe('lastro jobs', () => {
 });
 
 describe('lastro audit verify', () => {
-  it('says that the trail is intact, or which seal is not, with exit code 1', async () => {
+  it('reports an intact audit trail, and names the broken seal with exit code 1 after tampering', async () => {
     await desk.place(orderOf('alone'));
     await transactionsOver(desk.db);
     const { db, keys, store, clock } = desk.parts;

@@ -17,7 +17,7 @@ afterEach(() => {
   process.exitCode = undefined;
 });
 
-it('the desk works with a role that may not change tables, once another has upgraded them', async () => {
+it('decides orders with a role that cannot alter tables, after another role has upgraded the schema', async () => {
   await using opened = new AsyncDisposableStack();
   const database = await testDatabase();
   opened.defer(database.drop);

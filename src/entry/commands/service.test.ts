@@ -12,7 +12,7 @@ import { acquireRegionLease } from '../../recovery/region/lease.ts';
 import { systemClock } from '../../recovery/region/timing.ts';
 import { registerApi } from './service.ts';
 
-it('a standby process serves only /livez, and its metrics to this machine', async () => {
+it('serves only /livez and local /metrics requests while on standby', async () => {
   const lease = await mkdtemp(join(tmpdir(), 'lastro-lease-'));
   onTestFinished(() => rm(lease, { recursive: true, force: true }));
   const ending = new AbortController();

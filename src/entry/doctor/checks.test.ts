@@ -67,7 +67,7 @@ it.each([
   expect(JSON.stringify(finding)).not.toContain('hunter2');
 });
 
-it('connections that work are ok', async () => {
+it('reports working connections as ok', async () => {
   const connection = { url: `${mutual.url}/api`, auth: mutual.auth, tls: certificates.client };
   const env = file({
     partners: { default: connection },
@@ -82,7 +82,7 @@ it('connections that work are ok', async () => {
 it.each([
   ['webhook', gateway.url.replace('http:', 'https:'), 'expected a public address'],
   ['slack', `http://127.0.0.1:${closed}/hunter2`, 'nothing listens'],
-])('an alert route to a %s that cannot be reached fails', async (channel, address, cause) => {
+])('fails the check of an alert route whose %s is unreachable', async (channel, address, cause) => {
   const ALERT_ROUTES = `${certificates.folder}/routes.yml`;
   const receivers = { ana: { name: 'Ana', addresses: [{ [channel]: 'TEST_HOOK' }] } };
   await writeFile(ALERT_ROUTES, JSON.stringify({ receivers, routes: [{ match: {}, tell: 'ana' }] }));
@@ -93,7 +93,7 @@ it.each([
   expect(finding.found).not.toContain('hunter2');
 });
 
-it("the sandbox's stand-ins for public APIs need not be running", () => {
+it('skips public API URLs that point at the sandbox', () => {
   const env = {
     LASTRO_SANDBOX_PORT: String(closed),
     IBGE_URL: `http://127.0.0.1:${closed}/apis/ibge`,
@@ -102,7 +102,7 @@ it("the sandbox's stand-ins for public APIs need not be running", () => {
   expect(Object.keys(connectionChecks(parseConfig(env)))).toEqual(['partners', 'BCB_SGS_URL']);
 });
 
-it('the certificate of PDFs warns a month before it expires, and fails after', async ({ skip }) => {
+it('warns a month before the PDF signing certificate expires, and fails afterwards', async ({ skip }) => {
   skip(opensslMissing !== undefined, opensslMissing);
   const openssl = (line: string) =>
     execFileSync('openssl', line.split(' '), { cwd: certificates.folder, stdio: 'ignore' });
@@ -117,7 +117,7 @@ it('the certificate of PDFs warns a month before it expires, and fails after', a
   expect([await after(0), await after(45), await after(61)]).toEqual(['ok', 'warn', 'fail']);
 });
 
-it('a Kinesis stream is looked up', async () => {
+it('passes an existing Kinesis stream and fails an unknown one', async () => {
   const kinesis = await startKinesis();
   await kinesis.createStream('cards', 1);
   const checks = connectionChecks(
@@ -131,7 +131,7 @@ it('a Kinesis stream is looked up', async () => {
   ]);
 });
 
-it('an issuer under another name, without its preset or without mapped roles fails', async () => {
+it('fails an issuer with a mismatched name, a missing preset or no mapped roles', async () => {
   expect(await identityChecks(parseConfig({}), `${issuer.url}/`).issuer()).toMatchObject({
     status: 'fail',
     found: expect.stringContaining('reports its issuer as'),

@@ -69,8 +69,8 @@ const openApi = () =>
     database: { pool: site.pool(), url: snapshots.url(), drop: async () => {} },
   });
 
-describe('a database that is restored to before an archive run', () => {
-  it('is detected, deletes nothing, and gets the orders and their receipts back', async () => {
+describe('restore to before an archive run', () => {
+  it('detects the stale database, deletes nothing, and recovers the archived orders and their receipts', async () => {
     await open();
     await archive({ a1: 'ana', a2: 'ana' });
     const restore = await snapshots.take();
@@ -176,8 +176,8 @@ describe('a database that is restored to before an archive run', () => {
   });
 });
 
-describe('a database that is restored to before an erasure', () => {
-  it('leaves no file of an undone compaction for a later erasure to miss', async () => {
+describe('restore to before an erasure', () => {
+  it('removes the files of an undone compaction, so that a later erasure leaves no copy', async () => {
     await open();
     await archive({ m1: maria });
     await archive({ a1: 'ana' });
@@ -237,8 +237,8 @@ describe('a database that is restored to before an erasure', () => {
   });
 });
 
-describe('a database that is restored to before a withdrawal and a legal hold', () => {
-  it('refuses the client from its first request, alerts, and keeps orders until the hold is back', async () => {
+describe('restore to before an access withdrawal and a legal hold', () => {
+  it('rejects the withdrawn client at once, raises an alert, and deletes no orders before the hold is reapplied', async () => {
     await open();
     let api = await openApi();
     const { orderKey } = await api.place(orderOf('alone'));
@@ -274,7 +274,7 @@ describe('a database that is restored to before a withdrawal and a legal hold', 
     expect(await expire()).toMatchObject({ orders: 1 });
   });
 
-  it('keeps a withdrawal that was made with the wrong OBJECT_STORE for the right one', async () => {
+  it('journals a withdrawal made with the wrong OBJECT_STORE once the right store is used', async () => {
     await open();
     await site.lastro('archive', 'hold', 'CRD02', '--reason', 'starts the journal');
     const restore = await snapshots.take();
@@ -289,7 +289,7 @@ describe('a database that is restored to before a withdrawal and a legal hold', 
     expect(await restored()).toMatchObject({ withdrawals: 1 });
   });
 
-  it('does not finish with a journal that it cannot read, unless the loss is accepted', async () => {
+  it('does not finish with a damaged journal unless the loss is accepted', async () => {
     await open();
     const restore = await snapshots.take();
     await site.lastro('archive', 'hold', 'CRD01', '--reason', 'Processo 1');
@@ -306,7 +306,7 @@ describe('a database that is restored to before a withdrawal and a legal hold', 
   });
 });
 
-describe('a database that is restored to many commits of a stream ago', () => {
+describe('restore to before many stream commits', () => {
   const events = async (): Promise<unknown> =>
     (
       await query(
@@ -315,7 +315,7 @@ describe('a database that is restored to many commits of a stream ago', () => {
       )
     )[0];
 
-  it('reads the table as it was within the recovery window, and its files go after the window', async () => {
+  it('reads the restored table within the recovery window, and deletes its old files after the window', async () => {
     await open();
     await streamEvents(site, 40);
     const restore = await snapshots.take();
@@ -338,7 +338,7 @@ describe('a database that is restored to many commits of a stream ago', () => {
     expect((await storedKeys(site)).filter((key) => key.endsWith('.parquet'))).toHaveLength(3);
   });
 
-  it('names a table whose files are gone, and drops it only if told to', async () => {
+  it('reports a table whose files are gone, and drops it only with --accept-loss', async () => {
     await open();
     await streamEvents(site, 1);
     await rm(join(site.folder, 'store', 'warehouse'), { recursive: true });
@@ -367,7 +367,7 @@ it('erases a person from the lake again after a restore to before the erasure', 
   expect(await site.lastro('tables', 'credito')).toMatchObject([{ snapshots: 1 }]);
 });
 
-it('erases a person again who is only in free text, with punctuation, and in a quarantine', async () => {
+it('reapplies the erasure of a person who appears only in punctuated free text and in a quarantine', async () => {
   await open();
   const file = join(site.env.LASTRO_HOME ?? '', 'clientes.csv');
   await writeFile(file, `id,cpf\nx,${maria}\n1,${cpfOf(987_654_321)}\n2,${cpfOf(987_654_322)}\n`);

@@ -8,7 +8,7 @@ const bad = scoreOf(smallArtefact.card, { atrasos: 3, uso: 0.9 });
 const ask = (applicationId: string, amountCents: number | null = 500_00) =>
   decide(smallArtefact, { applicationId, amountCents }, bad.score);
 
-test('the reasons are what took points, the most first, in words', () => {
+test('explains a refusal with the variables that cost the most points first', () => {
   expect(bad.score).toBe(445);
   expect(ask('a')).toMatchObject({ isApproved: false, propensity: 0.1 });
   const reasons = reasonsOf(smallArtefact, { atrasos: 3, uso: 0.9 }, bad.parts);
@@ -17,7 +17,7 @@ test('the reasons are what took points, the most first, in words', () => {
   );
 });
 
-test('one in ten small refusals is approved to learn from, the same one each time, and no large one', () => {
+test('approves a deterministic tenth of small refused applications for exploration, and no large ones', () => {
   const explored = Array.from({ length: 2_000 }, (_, at) => ask(`p-${at}`)).filter(
     ({ isExplored }) => isExplored,
   );
@@ -29,7 +29,7 @@ test('one in ten small refusals is approved to learn from, the same one each tim
     expect(ask(first, amount)).toMatchObject({ isApproved: false, isExplored: false, propensity: 0 });
 });
 
-test('nothing is known of somebody: the average score decides', () => {
+test('gives an applicant with no known values the average score', () => {
   const { score } = scoreOf(smallArtefact.card, { atrasos: null, uso: null });
   expect(score).toBe(560);
   expect(decide(smallArtefact, { applicationId: 'a', amountCents: null }, score)).toMatchObject({

@@ -6,7 +6,7 @@ import { defineModel, modelKit } from './define.ts';
 const { checked: _, ...model } = giro(modelKit);
 const variable = { kind: 'number', reason: 'x', source: 'x' } as const;
 
-test('variables that the law or the declaration bars, and groups, are refused with their names', () => {
+test('rejects, by name, variables that are barred by law or by the definition, or that are also groups', () => {
   const declared = () =>
     defineModel({
       ...model,
@@ -18,13 +18,13 @@ test('variables that the law or the declaration bars, and groups, are refused wi
   expect(declared).toThrow(/uf: it is a group as well/);
 });
 
-test('a word that only looks like a barred one is none', () => {
+test('accepts a variable name that contains a barred word only as a substring', () => {
   expect(defineModel({ ...model, variables: { decoracao: variable, nomeacoes: variable } }).name).toBe(
     'giro_pj',
   );
 });
 
-test('what is misspelled is named', () => {
+test('names a misspelled or invalid field in the error', () => {
   expect(() => defineModel({ ...model, mouths: 12 } as never)).toThrow(/mouths/);
   expect(() => defineModel({ ...model, months: 0 })).toThrow(/months/);
 });
@@ -32,7 +32,7 @@ test('what is misspelled is named', () => {
 const withVariable = (name, fields) => () =>
   defineModel({ ...model, variables: { ...model.variables, [name]: { ...variable, ...fields } } });
 
-test('a barred name can be used with a justification, or declared as protected', () => {
+test('accepts a barred name that has a justification or is declared as protected', () => {
   expect(withVariable('tempo_endereco', { protected: false })).toThrow('`justification`');
   expect(
     withVariable('tempo_endereco', { protected: false, justification: 'Months at the address' }),
@@ -47,6 +47,6 @@ test.each([
   [{ bins: [1], trend: 'rising' }, 'cannot have a `trend`'],
   [{ kind: 'category', bins: [['a'], ['a']] }, 'each category once'],
   [{ kind: 'category', special: [9] }, 'is for numbers'],
-])('the binning options %j are refused', (fields, message) => {
+])('rejects the binning options %j', (fields, message) => {
   expect(withVariable('x', fields)).toThrow(message);
 });

@@ -63,13 +63,13 @@ const drift: Drift = {
 const names = (alerts: readonly ModelAlert[]) => alerts.map(({ name, severity }) => `${name} ${severity}`);
 const days = { trainedAsOf: '2026-01-01', asOf: '2026-09-01' };
 
-test('what came as expected is no alert', () => {
+test('raises no alert if the outcomes match the predictions', () => {
   const ripe = month('2026-01-01', usual);
   expect(ripe.real?.auc).toBeCloseTo(ripe.expected?.auc ?? 0, 2);
   expect(alertsOf([month('2025-12-01', usual), ripe], [drift])).toEqual([]);
 });
 
-test('while one outcome is unripe there are no real figures: nobody is good before their time', () => {
+test('reports no actual figures for a month while any outcome is immature', () => {
   const people = [
     some(500, 'mau', 200),
     some(600, 'bom', 700),
@@ -81,7 +81,7 @@ test('while one outcome is unripe there are no real figures: nobody is good befo
   expect(figures.expected?.defaultRate).toBeCloseTo((200 * 0.5 + 701 * 0.1) / 901, 6);
 });
 
-test('one month off is a warning, two in a row are a reason for a new version', () => {
+test('warns after one deviating month and asks for retraining after two in a row', () => {
   const once = alertsOf([month('2025-12-01', usual), month('2026-01-01', worse)], []);
   expect(names(once)).toEqual(['default_rate warning']);
   expect(retrainReason(once, days)).toBeNull();
@@ -90,7 +90,7 @@ test('one month off is a warning, two in a row are a reason for a new version', 
   expect(retrainReason(twice, days)).toBe('Inadimplência real 45,0%, esperada 30,0%');
 });
 
-test('drift alone starts nothing, and nothing is learned while values are missing', () => {
+test('does not retrain for drift alone, or while values are missing', () => {
   const months = [month('2025-12-01', worse), month('2026-01-01', worse)];
   const changed = alertsOf([month('2026-01-01', usual)], [{ ...drift, psi: 0.4 }]);
   expect(names(changed)).toEqual(['drift critical']);
@@ -100,7 +100,7 @@ test('drift alone starts nothing, and nothing is learned while values are missin
   expect(retrainReason(lost, days)).toBeNull();
 });
 
-test('a version that is a year old is learned anew', () => {
+test('asks for retraining once a version is a year old', () => {
   expect(retrainReason([], { trainedAsOf: '2025-09-01', asOf: '2026-09-01' })).toBe('A versão tem um ano');
   expect(retrainReason([], days)).toBeNull();
 });

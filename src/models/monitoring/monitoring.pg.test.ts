@@ -28,7 +28,7 @@ const alertsOf = async (name, ...options) =>
     [source ?? 'lake', name, subject, severity].join(' '),
   );
 
-test('a shift in the default rate fires an alert, which resolves when a person promotes the retrained version', async () => {
+test('fires an alert on a shift in the default rate, and resolves it when the retrained version is promoted', async () => {
   const columns =
     "CASE WHEN nota < 500 THEN 'D' WHEN nota < 600 THEN 'C' WHEN nota < 700 THEN 'B' ELSE 'A' END AS faixa";
   await champion(
@@ -76,7 +76,7 @@ test('a shift in the default rate fires an alert, which resolves when a person p
   expect(third.objections).toEqual([expect.stringContaining('not better calibrated')]);
 });
 
-test('a renamed category is a quality alert and blocks retraining, although training had rare categories', async () => {
+test('raises a quality alert and blocks retraining for a renamed category, even if training had rare categories', async () => {
   const columns =
     "nota, CASE WHEN dia >= DATE '2025-10-01' AND setor = 'comercio' THEN 'varejo' ELSE setor END AS setor";
   await champion(
@@ -117,14 +117,14 @@ describe('live decisions', () => {
       )
     ).map((row) => ({ ...row }));
 
-  test('applications that stopped reaching the lake fail the check', async () => {
+  test('fails the check if applications have stopped reaching the lake', async () => {
     expect(await alertsOf('vivo')).toEqual(['lake volume propostas critical']);
     await expect(desk.model('monitor', 'vivo', '--check')).rejects.toThrow(
       'Nenhuma proposta no lake depois de 12/2025',
     );
   });
 
-  test('raise nothing while they resemble the training data, and show new categories', async () => {
+  test('raises no alert for decisions that resemble the training data, and one for new categories', async () => {
     const rows = await usual();
     await applyAll(rows);
     expect(await live()).toEqual([]);
@@ -132,7 +132,7 @@ describe('live decisions', () => {
     expect(await live()).toEqual(['decisions quality setor warning']);
   });
 
-  test('with only nulls are referred to a person, and raise alerts', async () => {
+  test('refers applications with only nulls to a person and raises alerts', async () => {
     await forget();
     const nulls = { nota: null, setor: null, vencido: null };
     const decision = await desk.apply('vivo', nulls);
@@ -165,7 +165,7 @@ describe('live decisions', () => {
     ['stop', (day) => (day >= 5 ? 10 : 0), 'decisions volume decisoes critical'],
     ['fall to a fifth', (day) => (day >= 7 ? 20 : 4), 'decisions volume decisoes warning'],
     ['are steady', () => 10, undefined],
-  ])('that %s', async (_name, perDay, expected) => {
+  ])('rates the volume correctly if decisions %s', async (_name, perDay, expected) => {
     await forget();
     const times = Array.from({ length: 36 }, (_, day) =>
       new Array(perDay(day)).fill(new Date(Date.now() - (day + 0.5) * 86_400_000)),
@@ -179,7 +179,7 @@ describe('live decisions', () => {
     expect((await live()).find((alert) => alert.includes('volume'))).toBe(expected);
   });
 
-  test('use a changed cut-off, which is audited, and keep the one that applied to them', async () => {
+  test('applies and audits a changed cut-off, while earlier decisions keep their own', async () => {
     const person = { nota: 680, setor: 'servicos', vencido: null };
     const before = await desk.apply('vivo', person);
     await desk.model('cut-off', 'vivo', String(before.score + 1), '--reason', 'Comitê');
@@ -205,7 +205,7 @@ describe('live decisions', () => {
   });
 });
 
-test('a model that requires two people changes only when a second person agrees', async () => {
+test('changes a model that requires two people only after a second person approves', async () => {
   const declaration = portfolioModel('dupla', { nota: 'number' }, { promote: 'two_people' });
   await desk.define(declaration);
   await desk.model('train', 'dupla', '--as-of', '2025-06-01');

@@ -17,10 +17,10 @@ test.each([
   [{ granted: 400_000 }, ['concedido']],
   [{ conversion: 0.5 }, ['conversao']],
   [{ result: -1 }, ['resultado']],
-])('a last month with %j raises %j', (last, subjects) => {
+])('given a last month with %j, raises the alerts %j', (last, subjects) => {
   expect(portfolioAlerts(months(last), '2026-06-10').map(({ subject }) => subject)).toEqual(subjects);
 });
 
-test('the current, incomplete month is not compared', () => {
+test('ignores the current, incomplete month', () => {
   expect(portfolioAlerts(months({ granted: 1, real: null }), '2026-05-02')).toEqual([]);
 });

@@ -73,19 +73,19 @@ const points = (chance: number): number => pointsOfOdds(Math.log(chance / (1 - c
 const furthest = (found: readonly number[], chances: readonly number[]): number =>
   Math.max(...found.map((score, at) => Math.abs(score - points(chances[at] ?? 0))));
 
-test('a pipeline with an input for each column gives the scores that scikit-learn gives', async () => {
+test("matches scikit-learn's scores for a pipeline with one input per column", async () => {
   const score = await open('mixed', [late, used, { variable: 'sector', kind: 'category' }]);
   // Rounding differences between float32 and float64 can shift a score by one point.
   expect(furthest(await score(learned.people), learned.mixed)).toBeLessThanOrEqual(1);
 });
 
-test('trees with one input for all, and with people of whom not everything is known', async () => {
+test("matches scikit-learn's scores for trees with a single input tensor and missing values", async () => {
   const score = await open('trees', [late, used]);
   const people = learned.numbers.map(([one, other]) => ({ late: one, used: other }));
   expect(furthest(await score(people), learned.trees)).toBeLessThanOrEqual(1);
 });
 
-test('what can not be used is told with what to do', async () => {
+test('rejects unsupported ONNX models with advice', async () => {
   await expect(open('maps', [late, used])).rejects.toThrow('zipmap');
   await expect(open('mixed', [late, used])).rejects.toThrow('one for each of the 2 variables');
 });

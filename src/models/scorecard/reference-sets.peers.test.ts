@@ -16,7 +16,7 @@ describe.each(referenceSets)('$name', (set) => {
     }
   };
 
-  test('algorithm 1 gives its reference AUC on each split', async ({ skip }) => {
+  test('reproduces the reference AUC of algorithm 1 on each split', async ({ skip }) => {
     for (const [split, found] of (await aucsOf(1, skip)).entries())
       expect(Math.abs(found - set.aucs[split]), `split ${split}: ${found}`).toBeLessThan(0.002);
   });

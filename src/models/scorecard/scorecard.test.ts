@@ -26,7 +26,7 @@ const learned = async (people: string, kind: VariableKind) => {
 const binsOf = ({ characteristics }: Scorecard) => characteristics[0]?.bins ?? [];
 const edgesOf = (card: Scorecard) => binsOf(card).map((bin) => ('upTo' in bin ? bin.upTo : 'missing'));
 
-test('a bin without a bad person has a finite weight, and the others keep theirs', () => {
+test('gives a bin without defaults a finite weight of evidence and leaves the other bins unchanged', () => {
   const bins = [
     { good: 40, bad: 0 },
     { good: 50, bad: 10 },
@@ -38,13 +38,13 @@ test('a bin without a bad person has a finite weight, and the others keep theirs
   expect(weights[2]).toBeCloseTo(-1.609438, 6);
 });
 
-test('a band that is empty then or now gives a finite drift, the same both ways', () => {
+test('computes a finite, symmetric PSI if a band is empty in one period', () => {
   expect(divergence([50, 50, 0], [40, 40, 20])).toBeCloseTo(0.76396, 6);
   expect(divergence([40, 40, 20], [50, 50, 0])).toBeCloseTo(0.76396, 6);
   expect(divergence([900, 100], [90, 10])).toBeCloseTo(0, 6);
 });
 
-test('a column that is lost is the loudest drift, and people without a value score as the card says', async () => {
+test('gives a lost column a very high PSI, and scores missing values with the missing bin', async () => {
   expect(divergence([500, 500, 0], [25, 25, 950])).toBeCloseTo(10.0143, 6);
   const { card } = await learned(
     `SELECT CASE WHEN i % 4 = 0 THEN NULL ELSE i % 50 END::DOUBLE AS x,
@@ -58,7 +58,7 @@ test('a column that is lost is the loudest drift, and people without a value sco
     expect(scoreOf(card, person).score).toBe(card.base + (missing?.points ?? 0));
 });
 
-test('equal scores count half, and people of one class alone have no AUC', () => {
+test('counts ties as half in the AUC, and returns no AUC for a single class', () => {
   expect(
     auc([
       { good: 0, bad: 1 },
@@ -70,13 +70,13 @@ test('equal scores count half, and people of one class alone have no AUC', () =>
   expect(auc([{ good: 7, bad: 0 }])).toBeUndefined();
 });
 
-test('a hundred people over the customary limit by chance are no alert', () => {
+test('raises the PSI limit for a small sample, so that chance does not trigger an alert', () => {
   const now = [4, 13, 8, 12, 9, 14, 7, 11, 6, 16];
   expect(divergence(new Array(10).fill(10_000), now)).toBeCloseTo(0.145757, 6);
   expect(divergenceLimit(10, 100_000, 100)).toBeCloseTo(0.217, 3);
 });
 
-test('two values are split, a value that most have has its own bin, and one value alone is left out', async () => {
+test('splits two values, gives a dominant value its own bin, and excludes a constant variable', async () => {
   const two = await learned(
     `SELECT CASE WHEN i < 20 THEN 10 ELSE 20 END::DOUBLE AS x,
        CASE WHEN i < 20 THEN i % 2 = 0 ELSE i % 10 = 0 END AS bad FROM range(60) r(i)`,
@@ -96,7 +96,7 @@ test('two values are split, a value that most have has its own bin, and one valu
   expect(one.candidates).toEqual([{ variable: 'x', iv: 0, excluded: 'constant' }]);
 });
 
-test('a category that training did not have is neutral, and 1 and "1" are one category', async () => {
+test('scores an unseen category as neutral, and treats 1 and "1" as one category', async () => {
   const { card } = await learned(
     "SELECT ['1', '2', '3'][1 + i % 3] AS x, i % (4 + 3 * (i % 3)) = 0 AS bad FROM range(3000) r(i)",
     'category',
@@ -106,7 +106,7 @@ test('a category that training did not have is neutral, and 1 and "1" are one ca
   expect(scoreOf(card, { x: '1' }).score).not.toBe(card.base);
 });
 
-test('a value on an edge falls into the same bin in training, SQL and here, after JSON too', async () => {
+test('puts a value on a bin edge in the same bin in SQL and TypeScript, even after a JSON round trip', async () => {
   const { card } = await learned(
     'SELECT (i % 10) * 0.1::DOUBLE AS x, i % 10 >= 4 AND i % 20 >= 10 AS bad FROM range(2000) r(i)',
     'number',
@@ -117,7 +117,7 @@ test('a value on an edge falls into the same bin in training, SQL and here, afte
   for (const { x, score } of rows) expect(scoreOf(again, { x: x as number }).score).toBe(Number(score));
 });
 
-test('an outcome counts when its window is over, for good and bad alike', async () => {
+test('counts an outcome only after its window ends, even if the contract has already defaulted', async () => {
   const rows = await allRows(
     session.connection,
     `SELECT loan, ${outcomeSql({ months: 12, asOf: '2026-02-01' })} AS outcome
@@ -134,7 +134,7 @@ const variables: readonly LearnedVariable[] = [
   { name: 'uf', kind: 'category' },
 ];
 
-test('the same people give the same bytes, whatever their order and the number of threads', async () => {
+test('trains a byte-identical scorecard for any row order and thread count', async () => {
   const cards = new Set<string>();
   for (const [threads, order] of [
     [1, 'i'],
@@ -164,7 +164,7 @@ test('the same people give the same bytes, whatever their order and the number o
   expect(cards.size).toBe(1);
 });
 
-test('the chance of being bad falls with the score, and as many are expected as there were', () => {
+test('calibrates probabilities that fall with the score and sum to the observed defaults', () => {
   const scores = [
     { score: 400, good: 0, bad: 5 },
     { score: 500, good: 11, bad: 9 },
@@ -185,7 +185,7 @@ test('the chance of being bad falls with the score, and as many are expected as 
   ).toBeUndefined();
 });
 
-test('a score that is no better than another one is within its standard error, a better one is not', () => {
+test('finds a significant AUC difference only if one score is really better', () => {
   const cells = (second: (isBad: boolean, at: number) => number) =>
     Array.from({ length: 2_000 }, (_, at) => {
       const isBad = at % 5 === 0;

@@ -6,7 +6,7 @@ import { compareScores } from '../scorecard/compare.ts';
 import { fitScorecard } from '../scorecard/fit-scorecard.ts';
 import { scoreSql } from '../scorecard/score-sql.ts';
 
-test('a card that only looks better among those whom the champion approved is refused', async () => {
+test('rejects a scorecard that beats the champion only among the applicants that it approved', async () => {
   const session = await openDuckDb();
   try {
     const { connection } = session;

@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => session.close());
 
-test('what was not known yet is not seen, whatever day it speaks of', async () => {
+test('ignores data that became known after the application, even if it refers to an earlier date', async () => {
   const { connection } = session;
   // Create the example's empty tables, then add one application with two bureau reports.
   await fillSilver(session, { from: '2024-01-01', to: '2024-01-01' });

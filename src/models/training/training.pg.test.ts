@@ -40,7 +40,7 @@ describe('a scorecard with a declared special code', () => {
     await desk.model('promote', 'raros', '1', '--reason', 'first');
   });
 
-  test('gives a rare flag, a sparse variable and the code their own bins', async () => {
+  test('gives a rare flag, a sparse variable and a special code their own bins', async () => {
     expect(version.evaluation.auc).toBeGreaterThanOrEqual(0.785);
     expect(version.binsOf('restricao')[1].points).toBeLessThan(-80);
     const overdue = version.binsOf('vencido').slice(0, -1);
@@ -69,7 +69,7 @@ describe('a scorecard with a declared special code', () => {
     expect(text).toMatch(/restricao \(IV 0\.3\d+\)/);
   });
 
-  test('is evaluated on months that neither training nor calibration saw', () => {
+  test('evaluates a version on months that neither training nor calibration saw', () => {
     expect(version.artefact.periods).toEqual({ trainedUntil: '2025-09-01', backtestFrom: '2025-12-01' });
     const { outOfTime, recent } = version.evaluation;
     expect(outOfTime).toMatchObject({ people: 3_000, auc: expect.closeTo(0.78, 1) });
@@ -81,11 +81,11 @@ describe('a scorecard with a declared special code', () => {
     );
   });
 
-  test('is reproduced to the byte', async () => {
+  test('reproduces a version byte for byte', async () => {
     expect((await desk.model('reproduce', 'raros', '1')).found).toBe(version.versionId);
   });
 
-  test('scores a table as the API does, and a second run replaces the rows', async () => {
+  test('scores a table as the API does, and replaces the rows on a second run', async () => {
     const from = 'SELECT * FROM credito.carteira';
     await desk.model(
       'score',
@@ -137,14 +137,14 @@ describe('a scorecard with a declared special code', () => {
   test.each([
     ["someone else's table", ['--key', 'id', '--table', 'credito.carteira'], /credito\.carteira/],
     ['a repeated key', ['--key', 'loja', '--table', 'credito.notas'], /loja is null or repeated/],
-  ])('refuses to score into %s', async (_name, options, message) => {
+  ])('rejects batch scoring with %s', async (_name, options, message) => {
     await expect(desk.model('score', 'raros', '--from', 'credito.carteira', ...options)).rejects.toThrow(
       message,
     );
     expect(Number((await desk.sql('SELECT count(*) AS n FROM credito.carteira'))[0].n)).toBe(24_000);
   });
 
-  test('has a validation report, in which text stays text', async () => {
+  test('writes and serves a validation report with user text escaped', async () => {
     await desk.model('cut-off', 'raros', '550', '--reason', '<script>alert(1)</script>');
     const { file } = await desk.model('report', 'raros', '--output', join(desk.home, 'report.html'));
     const page = await readFile(file, 'utf8');
@@ -176,7 +176,7 @@ describe('a scorecard with a declared special code', () => {
   });
 });
 
-test('an undeclared code is detected, manual bins and trends are kept, and protected attributes are only compared', async () => {
+test('detects an undeclared code, honours manual bins and trends, and does not train on protected attributes', async () => {
   const { binsOf, artefact } = await train(
     portfolioModel(
       'manual',
@@ -243,7 +243,7 @@ test.each([
   },
 );
 
-test('named ONNX inputs are bound by name, unnamed ones by position, and a partial match is refused', () => {
+test('binds named ONNX inputs by name and unnamed ones by position, and rejects a partial match', () => {
   expect(bindInputs(['Nota', 'dias'], ['dias', 'nota'])).toEqual(['nota', 'dias']);
   expect(bindInputs(['x0', 'x1'], ['dias', 'nota'])).toEqual(['dias', 'nota']);
   expect(bindInputs(['X'], ['dias', 'nota'])).toEqual(['dias', 'nota']);

@@ -88,7 +88,7 @@ afterAll(async () => {
   await rm(home, { recursive: true, force: true });
 });
 
-it('counts and lists the entries of all four kinds, and ignores a table that only has such a name', async () => {
+it('counts and lists the entries of all four kinds, and ignores a table that is merely named like a quarantine', async () => {
   expect((await json('summary')).map(({ kind, table, entries }) => [kind, table, entries])).toEqual([
     ['consolidate', 'app.events', 1],
     ['load', 'app.rows', 1],
@@ -116,7 +116,7 @@ it('counts and lists the entries of all four kinds, and ignores a table that onl
   );
 });
 
-it('filters, and rejects an unknown table or a filter that does not apply', async () => {
+it('filters entries, and rejects an unknown table or an inapplicable filter', async () => {
   const [row] = await json('list', '--kind', 'load');
   expect(await json('list', '--run', row.runId)).toEqual([row]);
   expect(await json('list', '--key', row.key, '--reason', row.reason)).toEqual([row]);
@@ -125,7 +125,7 @@ it('filters, and rejects an unknown table or a filter that does not apply', asyn
   await expect(json('list', '--table', 'silver.rates', '--run', 'x')).rejects.toThrow('no run id');
 });
 
-it('keeps the released output for a consolidated table', async () => {
+it('keeps the 0.1.0 output format for a consolidated table', async () => {
   const [entry] = await json('--table', 'app.events');
   expect(entry).toMatchObject({ objectKey: 'a.json', position: 1, reason: 'duplicate_key', rawCut: false });
   const { stdout, stderr } = await lastro('quarantine', 'show', entry.id, '--table', 'app.events');
