@@ -60,7 +60,7 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
     ...companies.map(({ document: cnpj }) => cnpj),
     ...orders.map(({ orderKey }) => orderKey),
   ].join();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: another list has another first entry
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a new result list must reselect its first entry
   useEffect(() => {
     if (isOld) return;
     const first = chooseFirst();

@@ -23,7 +23,7 @@ export const FormErrors = ({
 }) => {
   const box = useRef<HTMLDivElement>(null);
   const isShown = problem !== undefined || violations.length > 0;
-  // biome-ignore lint/correctness/useExhaustiveDependencies: another problem takes the focus again
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each new error must take the focus again
   useEffect(() => {
     if (isShown) box.current?.focus();
   }, [isShown, problem, violations]);

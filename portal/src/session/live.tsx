@@ -30,7 +30,7 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
   const [lostAt, setLostAt] = useState<string | null>(null);
   const [tries, setTries] = useState(0);
   const isVisible = useVisible();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: another try is another connection
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each retry must open a new connection
   useEffect(() => {
     // Browsers allow six connections per host, so a hidden tab does not hold one.
     if (expired || !isVisible) return;

@@ -23,7 +23,7 @@ export const ResultTable = ({ answer: { columns, rows } }: { answer: LakeAnswer 
       </thead>
       <tbody>
         {rows.slice(0, maxShown).map((row, index) => (
-          // biome-ignore lint/suspicious/noArrayIndexKey: rows of an answer have nothing else, and never move
+          // biome-ignore lint/suspicious/noArrayIndexKey: result rows have no id and are never reordered
           <tr key={index}>
             {columns.map(({ name, type }, at) => (
               <td key={name} className={isNumeric(type) ? 'number' : undefined}>
