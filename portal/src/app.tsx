@@ -10,7 +10,7 @@ import { type Person, readPerson } from './session/person.ts';
 import { SessionProvider, type Settings } from './session/session.tsx';
 import { theme } from './styles/theme.ts';
 
-type Begun = { person: Person; settings: Settings } | { failure: string | null };
+type StartupResult = { person: Person; settings: Settings } | { failure: string | null };
 
 const failures: Record<string, string> = {
   recusada: 'A entrada foi recusada ou cancelada.',
@@ -38,7 +38,7 @@ const readSettings = async (): Promise<Settings> => {
   return (await answer.json()) as Settings;
 };
 
-const begin = async (): Promise<Begun> => {
+const begin = async (): Promise<StartupResult> => {
   const failure = takeFailure();
   try {
     const [person, settings] = await Promise.all([readPerson(), readSettings()]);
@@ -48,27 +48,27 @@ const begin = async (): Promise<Begun> => {
   }
 };
 
-const begun = begin();
+const startup = begin();
 const router = createPortalRouter();
 // Load the page's code in parallel with the session request.
 void router.load();
 
 /** Whether an error is worth retrying: network failures and 5xx are, 4xx are not. */
-const isPassing = (error: unknown): boolean =>
+const isTransient = (error: unknown): boolean =>
   error instanceof ApiProblem && (error.status === 0 || error.status >= 500);
 
 const queries = new QueryClient({
   defaultOptions: {
     queries: {
       staleTime: 5_000,
-      retry: (failures, error) => failures < 2 && isPassing(error),
+      retry: (failures, error) => failures < 2 && isTransient(error),
       retryDelay: 500,
     },
   },
 });
 
 const Begin = () => {
-  const found = use(begun);
+  const found = use(startup);
   if (!('person' in found)) return <Welcome failure={found.failure} />;
   return (
     <QueryClientProvider client={queries}>

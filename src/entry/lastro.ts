@@ -11,7 +11,7 @@ import { runCommandLine } from './command-line.ts';
  * short command, and 0.7 s of a consolidation with its threads. Does nothing if the home does not exist, so
  * that `--help` or a quorum command creates no folder.
  */
-const keepCompiled = (home: string): void => {
+const setUpCompileCache = (home: string): void => {
   if (!existsSync(home)) return;
   const folder = join(home, 'cache', 'node');
   enableCompileCache(folder);
@@ -19,7 +19,7 @@ const keepCompiled = (home: string): void => {
   process.env.NODE_COMPILE_CACHE ??= folder;
 };
 
-keepCompiled(findHome(process.env));
+setUpCompileCache(findHome(process.env));
 const args = process.argv.slice(2);
 process.exitCode =
   args[0] === warmArgument && process.connected

@@ -55,7 +55,7 @@ export const servesPort = async (record: UpRecord | undefined, port: number): Pr
  * Starts listening and returns the server's URL.
  * @throws ExpectedError with advice if the address is unavailable
  */
-export const listenAt = (app: App, place: ListenAddress): Promise<string> =>
-  app.listen({ host: place.host, port: place.port }).catch((error: NodeJS.ErrnoException) => {
-    throw error.code !== undefined && error.code in words ? describePortError(error, place) : error;
+export const listenAt = (app: App, address: ListenAddress): Promise<string> =>
+  app.listen({ host: address.host, port: address.port }).catch((error: NodeJS.ErrnoException) => {
+    throw error.code !== undefined && error.code in words ? describePortError(error, address) : error;
   });

@@ -17,28 +17,28 @@ afterAll(async () => {
   await desk.close();
 });
 
-const ask = (path: string, headers: Record<string, string> = {}): Promise<Response> =>
+const get = (path: string, headers: Record<string, string> = {}): Promise<Response> =>
   fetch(`http://127.0.0.1:${health.port}${path}`, { headers });
 
 describe('worker health server', () => {
   it('serves /livez and /readyz but no API routes', async () => {
-    expect((await ask('/livez')).status).toBe(200);
-    expect((await ask('/readyz')).status).toBe(200);
+    expect((await get('/livez')).status).toBe(200);
+    expect((await get('/readyz')).status).toBe(200);
     for (const path of ['/v1/orders', '/docs', '/openapi.json', '/'])
-      expect((await ask(path)).status).toBe(404);
+      expect((await get(path)).status).toBe(404);
   });
 
   it('serves metrics to local requests, and to others only with the ops:read scope', async () => {
-    const here = await ask('/metrics');
+    const here = await get('/metrics');
     expect([here.status, (await here.text()).includes('lastro_')]).toEqual([200, true]);
     // A proxied request counts as remote, whatever address it claims.
     const through = { 'x-forwarded-for': '127.0.0.1' };
-    expect((await ask('/metrics', through)).status).toBe(401);
+    expect((await get('/metrics', through)).status).toBe(401);
     const as = async (scope: string) => ({
       ...through,
       authorization: `Bearer ${await desk.token('CRD01', scope)}`,
     });
-    expect((await ask('/metrics', await as('orders:read'))).status).toBe(403);
-    expect((await ask('/metrics', await as('ops:read'))).status).toBe(200);
+    expect((await get('/metrics', await as('orders:read'))).status).toBe(403);
+    expect((await get('/metrics', await as('ops:read'))).status).toBe(200);
   });
 });

@@ -57,11 +57,11 @@ test('raises a critical alert and asks for retraining once matured outcomes show
   expect(all?.slice(1)).toEqual(byGroup?.slice(1));
   const metrics = openMetrics('test');
   openModelMetrics({ db: deps.pool, metrics, log: silentLog() });
-  const told = await openAlertWatch({ db: deps.pool, metrics });
-  expect(await told.notifiedWithinAMinute()).toContain(
+  const watch = await openAlertWatch({ db: deps.pool, metrics });
+  expect(await watch.notifiedWithinAMinute()).toContain(
     'dora [Aviso] O modelo de crédito giro_pj precisa de atenção',
   );
-  await told.close();
+  await watch.close();
 });
 
 test('rejects SQL that cannot be pinned to snapshots: a view or an AT clause', async () => {

@@ -1,6 +1,6 @@
 export type Violation = { readonly pointer: string; readonly message: string };
 
-type Told = {
+type ProblemFields = {
   type: string;
   status: number;
   title: string;
@@ -26,7 +26,7 @@ export class ApiProblem extends Error {
   readonly requestId: string | undefined;
   readonly retryAfter: number | undefined;
 
-  constructor({ type, status, title, detail, reason, violations, requestId, retryAfter }: Told) {
+  constructor({ type, status, title, detail, reason, violations, requestId, retryAfter }: ProblemFields) {
     super(detail ?? title);
     this.name = 'ApiProblem';
     this.type = type;

@@ -38,24 +38,25 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
   const { may } = useDesk();
   const navigate = useNavigate();
   const [text, setText] = useState('');
-  const [asked] = useDebouncedValue(text.trim(), 150);
+  const [searchText] = useDebouncedValue(text.trim(), 150);
   useEffect(() => spotlight.open(), []);
   const mayRead = may('orders:read');
   const found = useApiQuery('GET /v1/search', {
-    query: { q: asked },
-    when: mayRead && asked.length > 1,
+    query: { q: searchText },
+    when: mayRead && searchText.length > 1,
     keep: true,
   });
-  const recent = useApiQuery('GET /v1/orders', { query: { limit: 5 }, when: mayRead && asked === '' });
-  const orders = (asked === '' ? recent.data?.items : found.data?.orders) ?? [];
-  const companies = asked === '' ? [] : (found.data?.companies ?? []);
+  const recent = useApiQuery('GET /v1/orders', { query: { limit: 5 }, when: mayRead && searchText === '' });
+  const orders = (searchText === '' ? recent.data?.items : found.data?.orders) ?? [];
+  const companies = searchText === '' ? [] : (found.data?.companies ?? []);
   const [company] = companies;
-  const wanted = asked.toLocaleLowerCase('pt-BR');
+  const wanted = searchText.toLocaleLowerCase('pt-BR');
   const pages = useSections().filter(({ name }) => name.toLocaleLowerCase('pt-BR').includes(wanted));
   // True while the displayed results belong to an earlier query.
-  const isOld = text.trim() !== asked || (asked.length > 1 && (found.isLoading || found.isPlaceholderData));
+  const isOld =
+    text.trim() !== searchText || (searchText.length > 1 && (found.isLoading || found.isPlaceholderData));
   // An Enter pressed on stale results is deferred until the results for the typed text arrive.
-  const isWanted = useRef(false);
+  const isEnterPending = useRef(false);
   const shown = [
     ...companies.map(({ document: cnpj }) => cnpj),
     ...orders.map(({ orderKey }) => orderKey),
@@ -64,12 +65,12 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
   useEffect(() => {
     if (isOld) return;
     const first = chooseFirst();
-    if (isWanted.current) first?.click();
-    isWanted.current = false;
+    if (isEnterPending.current) first?.click();
+    isEnterPending.current = false;
   }, [isOld, shown]);
   const waitForAnswer = (event: KeyboardEvent): void => {
-    isWanted.current = isOld && event.key === 'Enter';
-    if (isWanted.current) event.stopPropagation();
+    isEnterPending.current = isOld && event.key === 'Enter';
+    if (isEnterPending.current) event.stopPropagation();
   };
   const isEmpty = companies.length + orders.length + pages.length === 0;
   return (
@@ -110,7 +111,7 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
           </Spotlight.ActionsGroup>
         )}
         {orders.length > 0 && (
-          <Spotlight.ActionsGroup label={asked === '' ? 'Ordens recentes' : 'Ordens'}>
+          <Spotlight.ActionsGroup label={searchText === '' ? 'Ordens recentes' : 'Ordens'}>
             {orders.map((order) => (
               <Spotlight.Action
                 key={order.orderKey}
@@ -155,7 +156,7 @@ const Palette = ({ onClose }: { onClose: () => void }) => {
             ))}
           </Spotlight.ActionsGroup>
         )}
-        {isEmpty && !found.isFetching && <Spotlight.Empty>Nada com “{asked}”</Spotlight.Empty>}
+        {isEmpty && !found.isFetching && <Spotlight.Empty>Nada com “{searchText}”</Spotlight.Empty>}
       </Spotlight.ActionsList>
       <div className="palette-foot">
         <span className="keys">

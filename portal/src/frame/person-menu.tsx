@@ -27,7 +27,7 @@ export const PersonMenu = ({
   const leave = useAction(signOut);
   const { colorScheme, setColorScheme } = useMantineColorScheme();
   const { areOn, setOn } = useKeys();
-  const [isTelling, setTelling] = useState(false);
+  const [isFeedbackOpen, setFeedbackOpen] = useState(false);
   const [isHelping, setHelping] = useState(false);
   return (
     <>
@@ -60,7 +60,7 @@ export const PersonMenu = ({
           </Menu.CheckboxItem>
           <Menu.Item onClick={() => setHelping(true)}>Ver os atalhos</Menu.Item>
           <Menu.Divider />
-          <Menu.Item onClick={() => setTelling(true)}>Dizer o que achou desta página</Menu.Item>
+          <Menu.Item onClick={() => setFeedbackOpen(true)}>Dizer o que achou desta página</Menu.Item>
           {leave.problem && <Menu.Label>Você ainda não saiu. Tente de novo.</Menu.Label>}
           <Menu.Item closeMenuOnClick={false} onClick={() => void leave.run(false)}>
             Sair
@@ -71,7 +71,7 @@ export const PersonMenu = ({
         </Menu.Dropdown>
       </Menu>
       {isHelping && <KeysDialog onClose={() => setHelping(false)} />}
-      {isTelling && <FeedbackDialog onClose={() => setTelling(false)} />}
+      {isFeedbackOpen && <FeedbackDialog onClose={() => setFeedbackOpen(false)} />}
     </>
   );
 };

@@ -4,7 +4,7 @@ import type { CallOptions, ResponseOf } from '../api/client.ts';
 import type { ApiProblem } from '../api/problem.ts';
 import { useDesk } from '../session/session.tsx';
 
-type Asked<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query' | 'body'> & {
+type ApiQueryOptions<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query' | 'body'> & {
   /** If false, the request is not sent. */
   when?: boolean;
   /** Whether to keep the previous response while a new request is loading. */
@@ -18,7 +18,7 @@ type Asked<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query' | 'body'
 /** The response to an API request. Identical requests on a page are sent once. */
 export const useApiQuery = <O extends keyof Api>(
   operation: O,
-  { path, query, body, when = true, keep = false, again }: Asked<O> = {},
+  { path, query, body, when = true, keep = false, again }: ApiQueryOptions<O> = {},
 ): UseQueryResult<ResponseOf<O>, ApiProblem> => {
   const { call } = useDesk();
   return useQuery<ResponseOf<O>, ApiProblem>({

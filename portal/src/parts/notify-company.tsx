@@ -12,17 +12,17 @@ const labelOf = ({ signing }: Order): string => {
 /** Reminds the signers, or notifies the people who can fix an impediment. The server decides whether there are any. */
 export const NotifyCompany = ({ order, ...button }: { order: Order } & ButtonProps) => {
   const { call, may } = useDesk();
-  const tell = useChange(async () => {
+  const remind = useChange(async () => {
     await call('POST /v1/orders/{orderKey}/remind', { path: { orderKey: order.orderKey } });
   });
   if (!may('orders:write') || !order.remindable) return null;
   return (
     <>
-      <Button {...button} onClick={() => void tell.run()} loading={tell.busy} disabled={tell.done}>
-        {tell.done ? 'Aviso a caminho' : labelOf(order)}
+      <Button {...button} onClick={() => void remind.run()} loading={remind.busy} disabled={remind.done}>
+        {remind.done ? 'Aviso a caminho' : labelOf(order)}
       </Button>
-      <span role="status" className={tell.problem ? 'error' : 'hidden'}>
-        {tell.problem && problemWords(tell.problem).title}
+      <span role="status" className={remind.problem ? 'error' : 'hidden'}>
+        {remind.problem && problemWords(remind.problem).title}
       </span>
     </>
   );

@@ -9,12 +9,12 @@ type Drafts = { readonly by: string; readonly forms: Readonly<Record<string, Dra
 /**
  * The sessionStorage key of the drafts. They survive a reload or a sign-in redirect, but not closing the tab.
  */
-const place = 'lastro.drafts';
+const storageKey = 'lastro.drafts';
 
 /** Reads a user's drafts. Drafts left in this tab by another user are ignored. */
 const draftsOf = (by: string): Drafts => {
   try {
-    const all = JSON.parse(window.sessionStorage.getItem(place) ?? 'null') as Drafts | null;
+    const all = JSON.parse(window.sessionStorage.getItem(storageKey) ?? 'null') as Drafts | null;
     if (all?.by === by) return all;
   } catch {
     // Storage is unavailable in some private windows.
@@ -22,9 +22,9 @@ const draftsOf = (by: string): Drafts => {
   return { by, forms: {} };
 };
 
-const keep = (drafts: Drafts): void => {
+const storeDrafts = (drafts: Drafts): void => {
   try {
-    window.sessionStorage.setItem(place, JSON.stringify(drafts));
+    window.sessionStorage.setItem(storageKey, JSON.stringify(drafts));
   } catch {
     // If storage is full or unavailable, drafts last only as long as the page.
   }
@@ -43,7 +43,8 @@ export const useDraft = <State>(name: string, initial: () => State) => {
   const [state, setNow] = useState<State>(() => before?.state ?? initial());
   const sent = useRef(before?.sent);
   const save = useCallback(
-    (draft: Draft<State> | undefined): void => keep({ by, forms: { ...draftsOf(by).forms, [name]: draft } }),
+    (draft: Draft<State> | undefined): void =>
+      storeDrafts({ by, forms: { ...draftsOf(by).forms, [name]: draft } }),
     [by, name],
   );
   const setState = useCallback(

@@ -37,7 +37,7 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
     const source = new EventSource('/v1/events?topics=orders,reports');
     // Cancel before invalidating: a first request still in flight may predate the event, and its stale result
     // would be kept.
-    const again = (...queryKey: unknown[]): void =>
+    const refetch = (...queryKey: unknown[]): void =>
       void queries.cancelQueries({ queryKey }).then(() => queries.invalidateQueries({ queryKey }));
     let retry: ReturnType<typeof setTimeout>;
     source.onerror = () => {
@@ -65,15 +65,15 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
       // Mark the lists as stale without refetching: a visible list stays still, and reloads on the next
       // visit.
       void queries.invalidateQueries({ queryKey: ['GET /v1/orders'], refetchType: 'none' });
-      again('GET /v1/orders/{orderKey}', { orderKey });
-      again('GET /v1/orders/counts');
-      again('GET /v1/reviews');
+      refetch('GET /v1/orders/{orderKey}', { orderKey });
+      refetch('GET /v1/orders/counts');
+      refetch('GET /v1/reviews');
     });
     source.addEventListener('report', () => {
-      again('GET /v1/reports');
-      again('GET /v1/reports/{reportId}');
+      refetch('GET /v1/reports');
+      refetch('GET /v1/reports/{reportId}');
     });
-    source.addEventListener('reload', () => again());
+    source.addEventListener('reload', () => refetch());
     return () => {
       clearTimeout(retry);
       source.close();

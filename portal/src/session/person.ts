@@ -13,7 +13,7 @@ export type Person = {
   readonly hasConsorcio: boolean;
 };
 
-const ask = async (path: string, init: RequestInit = {}): Promise<unknown> => {
+const fetchJson = async (path: string, init: RequestInit = {}): Promise<unknown> => {
   const answer = await fetch(path, { cache: 'no-store', credentials: 'same-origin', ...init });
   if (!answer.ok) throw new Error(`expected an answer of ${path}, found ${answer.status}`);
   return answer.json();
@@ -24,7 +24,7 @@ const ask = async (path: string, init: RequestInit = {}): Promise<unknown> => {
  * @throws Error if the request fails
  */
 export const readPerson = async (): Promise<Person | null> =>
-  ((await ask('/session')) as { person: Person | null }).person;
+  ((await fetchJson('/session')) as { person: Person | null }).person;
 
 /** Redirects to the identity provider, which returns the user to the current page. */
 export const signIn = (): void => {
@@ -37,7 +37,7 @@ export const signIn = (): void => {
  * provider's sign-out.
  */
 export const signOut = async (everywhere: boolean): Promise<void> => {
-  const { location } = (await ask('/session/end', {
+  const { location } = (await fetchJson('/session/end', {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ everywhere }),

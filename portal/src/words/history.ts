@@ -93,7 +93,7 @@ const answerLines = ({ evidence, timeline, createdAt }: Order): Line[] => {
 };
 
 /** Returns history lines for the notifications sent, grouped by minute, template and channel. */
-const toldLines = ({ notifications, parties }: Order): Line[] => {
+const notificationLines = ({ notifications, parties }: Order): Line[] => {
   const names = new Map(parties.flatMap(({ people }) => people.map(({ id, name }) => [id, name] as const)));
   const groups = Map.groupBy(
     notifications,
@@ -104,13 +104,13 @@ const toldLines = ({ notifications, parties }: Order): Line[] => {
     if (!first) return [];
     if (first.template === 'order_refused')
       return [{ at: first.sentAt, text: 'A área foi avisada do resultado' }];
-    const told = [
+    const recipients = [
       ...new Set(sent.map(({ person }) => names.get(person ?? '')?.split(' ')[0] ?? 'participantes')),
     ];
     return [
       {
         at: first.sentAt,
-        text: `${notices[first.template]} enviado a ${together(told)}${channel[first.channel ?? ''] ?? ''}`,
+        text: `${notices[first.template]} enviado a ${together(recipients)}${channel[first.channel ?? ''] ?? ''}`,
       },
     ];
   });
@@ -129,5 +129,5 @@ export const historyOf = (order: Order): Line[] =>
     ...signatureLines(order),
     ...order.timeline.flatMap((event) => eventLine(event) ?? []),
     ...answerLines(order),
-    ...toldLines(order),
+    ...notificationLines(order),
   ].toSorted((one, other) => one.at.localeCompare(other.at));

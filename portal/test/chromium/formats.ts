@@ -11,7 +11,7 @@ import { as, desk, heading, page } from './fixture.ts';
 const created = '2026-01-01T02:30:00.000Z';
 
 /** The expected display texts, without whitespace, which differs between formats. */
-const told = {
+const expectedTexts = {
   day: '31/12/2025',
   time: '23:30',
   amount: '1.234.567,89',
@@ -19,11 +19,11 @@ const told = {
   area: 'CréditoaEmpresas',
   state: 'Comquórum',
 };
-type Told = keyof typeof told;
+type TextName = keyof typeof expectedTexts;
 
-const expectTold = (text: string | null, ...what: Told[]): void => {
+const expectShown = (text: string | null, ...what: TextName[]): void => {
   const found = text?.replaceAll(/\s/g, '') ?? '';
-  for (const name of what) expect(found).toContain(told[name]);
+  for (const name of what) expect(found).toContain(expectedTexts[name]);
 };
 
 const save = async (name: string, body: ArrayBuffer): Promise<string> => {
@@ -55,12 +55,12 @@ export const formatTests = (): void => {
 
     await as('Ana Moreira', `/ordens?busca=${contractId}`);
     const row = page.locator(`tr:has([data-row="${orderKey}"])`);
-    expectTold(await row.textContent(), 'day', 'amount', 'company', 'state');
-    expectTold(await row.locator('time').getAttribute('title'), 'day', 'time');
+    expectShown(await row.textContent(), 'day', 'amount', 'company', 'state');
+    expectShown(await row.locator('time').getAttribute('title'), 'day', 'time');
     await row.getByRole('link').click();
     await heading('Aurora Alimentos S.A.').waitFor();
     await page.getByText('Crédito a Empresas').first().waitFor();
-    expectTold(await page.getByRole('main').textContent(), 'amount', 'area', 'state');
+    expectShown(await page.getByRole('main').textContent(), 'amount', 'area', 'state');
 
     const reader = await desk.token('CRD01', 'orders:read reports:read reports:write');
     const fetched = async (address: string): Promise<ArrayBuffer> =>
@@ -68,7 +68,7 @@ export const formatTests = (): void => {
     const document = await fetched(`${desk.url}/v1/orders/${orderKey}/document`);
     const printed = await pdfText(await save('decisao.pdf', document));
     if (printed !== null) {
-      expectTold(printed, 'day', 'time', 'amount', 'company', 'area');
+      expectShown(printed, 'day', 'time', 'amount', 'company', 'area');
       expect(printed).toContain('COMQUÓRUM');
     }
 
@@ -88,7 +88,7 @@ export const formatTests = (): void => {
       const path = await save(`ordens.${format}`, file);
       if (format === 'pdf') {
         const text = await pdfText(path);
-        if (text !== null) expectTold(text, 'day', 'time', 'company', 'area', 'state');
+        if (text !== null) expectShown(text, 'day', 'time', 'company', 'area', 'state');
         continue;
       }
       const [order] = await readReport(path, format, columns);

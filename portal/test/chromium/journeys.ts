@@ -82,11 +82,11 @@ export const outageTests = (): void => {
     const answered = page.waitForResponse('**/v1/operations');
     await page.clock.runFor(2_000);
     await (await answered).finished();
-    const isTold = async (): Promise<boolean> => {
+    const isOutageShown = async (): Promise<boolean> => {
       await page.clock.runFor(10);
       return verdict(/^O sistema de poderes não responde/).isVisible();
     };
-    await expect.poll(isTold, { timeout: 60_000 }).toBe(true);
+    await expect.poll(isOutageShown, { timeout: 60_000 }).toBe(true);
     expect((await pageTime()) - since).toBeLessThan(5_000);
     await page.clock.resume();
     expect(await inaccessible()).toEqual([]);

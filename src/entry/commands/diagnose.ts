@@ -33,7 +33,7 @@ type Group = (typeof groups)[number];
 
 export type Diagnosis = Finding & { group: Group; name: string };
 
-const patience = 3_000;
+const timeoutMs = 3_000;
 const megabyte = 1024 * 1024;
 
 /** Returns an error's message, or else its code: a connection refused at several addresses has no message. */
@@ -221,7 +221,7 @@ const checkPort = async (config: Config): Promise<Finding> => {
 };
 
 const checkSandbox = async (url: string): Promise<Finding> => {
-  const answer = await fetch(url, { signal: AbortSignal.timeout(patience) }).catch(() => undefined);
+  const answer = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) }).catch(() => undefined);
   if (answer) return ok(`${url} (sandbox) is reachable`);
   return warn(`${url} (sandbox) is unreachable`, 'Start it with `lastro up`, or configure the real systems.');
 };
@@ -257,7 +257,7 @@ const checkQueue = async (config: Config): Promise<Finding> => {
   try {
     await client.send(
       new GetQueueAttributesCommand({ QueueUrl: config.MESSAGES_SQS_URL, AttributeNames: ['QueueArn'] }),
-      { abortSignal: AbortSignal.timeout(patience) },
+      { abortSignal: AbortSignal.timeout(timeoutMs) },
     );
     return ok(`${config.MESSAGES_SQS_URL} is reachable`);
   } catch (error) {
@@ -274,7 +274,7 @@ const checkRedis = async (config: Config): Promise<Finding> => {
   const { Redis } = await import('ioredis');
   const redis = new Redis(config.REDIS_URL ?? '', {
     lazyConnect: true,
-    connectTimeout: patience,
+    connectTimeout: timeoutMs,
     maxRetriesPerRequest: 0,
     retryStrategy: () => null,
   });

@@ -5,12 +5,12 @@ import { decide } from './decide.ts';
 import { explain, reasonsOf } from './reasons.ts';
 
 const bad = scoreOf(smallArtefact.card, { atrasos: 3, uso: 0.9 });
-const ask = (applicationId: string, amountCents: number | null = 500_00) =>
+const decideFor = (applicationId: string, amountCents: number | null = 500_00) =>
   decide(smallArtefact, { applicationId, amountCents }, bad.score);
 
 test('explains a refusal with the variables that cost the most points first', () => {
   expect(bad.score).toBe(445);
-  expect(ask('a')).toMatchObject({ isApproved: false, propensity: 0.1 });
+  expect(decideFor('a')).toMatchObject({ isApproved: false, propensity: 0.1 });
   const reasons = reasonsOf(smallArtefact, { atrasos: 3, uso: 0.9 }, bad.parts);
   expect(explain({ isApproved: false, isReferred: false, reviewed: null }, reasons)).toBe(
     'O pedido foi recusado. O valor de “Atrasos nos últimos 12 meses” é alto (acima de 0). O valor de “Uso do limite” é alto (acima de 0,5).',
@@ -18,15 +18,16 @@ test('explains a refusal with the variables that cost the most points first', ()
 });
 
 test('approves a deterministic tenth of small refused applications for exploration, and no large ones', () => {
-  const explored = Array.from({ length: 2_000 }, (_, at) => ask(`p-${at}`)).filter(
+  const explored = Array.from({ length: 2_000 }, (_, at) => decideFor(`p-${at}`)).filter(
     ({ isExplored }) => isExplored,
   );
   expect(explored.length).toBeGreaterThan(150);
   expect(explored.length).toBeLessThan(250);
-  const first = Array.from({ length: 100 }, (_, at) => `p-${at}`).find((id) => ask(id).isExplored) ?? '';
-  expect(ask(first)).toMatchObject({ isApproved: true, isExplored: true });
+  const first =
+    Array.from({ length: 100 }, (_, at) => `p-${at}`).find((id) => decideFor(id).isExplored) ?? '';
+  expect(decideFor(first)).toMatchObject({ isApproved: true, isExplored: true });
   for (const amount of [1_000_01, null])
-    expect(ask(first, amount)).toMatchObject({ isApproved: false, isExplored: false, propensity: 0 });
+    expect(decideFor(first, amount)).toMatchObject({ isApproved: false, isExplored: false, propensity: 0 });
 });
 
 test('gives an applicant with no known values the average score', () => {

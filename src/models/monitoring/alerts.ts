@@ -2,25 +2,26 @@ import { psiActionThreshold } from './figures.ts';
 import type { Drift, ModelAlert, MonthFigures } from './report.ts';
 import { decimal, percent } from './wording.ts';
 
-type Ripe = MonthFigures & {
+type MaturedMonth = MonthFigures & {
   readonly expected: NonNullable<MonthFigures['expected']>;
   readonly real: NonNullable<MonthFigures['real']>;
 };
 
-const isMatured = (month: MonthFigures): month is Ripe => month.expected !== null && month.real !== null;
+const isMatured = (month: MonthFigures): month is MaturedMonth =>
+  month.expected !== null && month.real !== null;
 
 /**
  * The significance thresholds: an AUC two standard errors below the prediction, or a default rate three away
  * from it.
  */
-const ranksWorse = ({ expected, real }: Ripe): boolean =>
+const ranksWorse = ({ expected, real }: MaturedMonth): boolean =>
   expected.auc !== null && real.auc !== null && real.auc < expected.auc - 2 * (real.aucError ?? Infinity);
-const paysOtherwise = ({ expected, real }: Ripe): boolean =>
+const defaultRateDeviates = ({ expected, real }: MaturedMonth): boolean =>
   Math.abs(real.defaultRate - expected.defaultRate) > 3 * real.defaultError;
 
 const outcomeAlerts = (months: readonly MonthFigures[]): ModelAlert[] => {
-  const ripe = months.filter(isMatured);
-  const [before, last] = [ripe.at(-2), ripe.at(-1)];
+  const matured = months.filter(isMatured);
+  const [before, last] = [matured.at(-2), matured.at(-1)];
   if (!last) return [];
   const { month, expected, real } = last;
   const checks = [
@@ -31,7 +32,7 @@ const outcomeAlerts = (months: readonly MonthFigures[]): ModelAlert[] => {
     },
     {
       name: 'default_rate' as const,
-      isOff: paysOtherwise,
+      isOff: defaultRateDeviates,
       words: `Inadimplência real ${percent(real.defaultRate)}, esperada ${percent(expected.defaultRate)}`,
     },
   ];

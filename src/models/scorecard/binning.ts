@@ -32,14 +32,14 @@ const candidatesOf = (bands: readonly Band[], total: Band, minShare: number, pen
   const size = bands.length + 1;
   const value = new Float64Array(size * size).fill(Number.NaN);
   const rate = new Float64Array(size * size);
-  const least = minShare * (total.good + total.bad);
+  const minPeople = minShare * (total.good + total.bad);
   for (let from = 0; from < bands.length; from++) {
     let [good, bad] = [0, 0];
     for (let to = from + 1; to < size; to++) {
       const band = bands[to - 1] as Band;
       good += band.good;
       bad += band.bad;
-      if (good + bad < least || good + bad === 0) continue;
+      if (good + bad < minPeople || good + bad === 0) continue;
       const [g, b] = [atLeastHalf(good) / total.good, atLeastHalf(bad) / total.bad];
       value[from * size + to] = (g - b) * Math.log(g / b) - penalty;
       rate[from * size + to] = bad / (good + bad);

@@ -92,11 +92,11 @@ export const auc = (bands: readonly Band[]): number | undefined => {
 export const ks = (bands: readonly Band[]): number | undefined => {
   const total = totalOf(bands);
   if (total.good === 0 || total.bad === 0) return undefined;
-  let [bads, goods, most] = [0, 0, 0];
+  let [bads, goods, maxGap] = [0, 0, 0];
   for (const { good, bad } of bands) {
     bads += bad;
     goods += good;
-    most = Math.max(most, Math.abs(bads / total.bad - goods / total.good));
+    maxGap = Math.max(maxGap, Math.abs(bads / total.bad - goods / total.good));
   }
-  return most;
+  return maxGap;
 };

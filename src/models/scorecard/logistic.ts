@@ -73,15 +73,15 @@ export const fitLogistic = (rows: GroupedRows, start?: readonly number[]): Fit =
   const weights = start ? Float64Array.from(start) : new Float64Array(width);
   if (!start) weights[0] = Math.log(total(rows.bad) / total(rows.good));
   const before = weights.slice();
-  let least = Number.POSITIVE_INFINITY;
+  let minLoss = Number.POSITIVE_INFINITY;
   for (let round = 1; round <= maxRounds; round++) {
     const { loss, gradient, hessian } = slopeAt(rows, weights);
     // If the step overshot, as it can with nearly pure bins, halve it.
-    if (loss > least + 1e-9 * Math.abs(least)) {
+    if (loss > minLoss + 1e-9 * Math.abs(minLoss)) {
       for (let j = 0; j < width; j++) weights[j] = ((weights[j] as number) + (before[j] as number)) / 2;
       continue;
     }
-    least = loss;
+    minLoss = loss;
     before.set(weights);
     const inverse = invert(hessian);
     const steps = inverse.map((line) =>

@@ -74,10 +74,10 @@ const textOf = (value: Person[string]): string =>
   value === null || value === undefined ? '' : String(value);
 
 /** Probabilities are clamped this far from 0 and 1, where the log-odds would be infinite. */
-const surest = 1e-6;
+const minProbability = 1e-6;
 
 const pointsOfChance = (chance: number): number => {
-  const bounded = Math.min(1 - surest, Math.max(surest, chance));
+  const bounded = Math.min(1 - minProbability, Math.max(minProbability, chance));
   return pointsOfOdds(Math.log(bounded / (1 - bounded)));
 };
 

@@ -253,18 +253,23 @@ export const gatherPeople = async (
   { rivals = [], algorithm = currentAlgorithm, signal }: GatherOptions = {},
 ): Promise<void> => {
   const { session } = deps;
-  let [asked, made] = await readSources(deps, declaration, { snapshots, signal });
-  if (algorithm > 2) [asked, made] = [await inLocalTime(session, asked), await inLocalTime(session, made)];
-  requireExactCategories(declaration, asked.columns);
+  let [applicationRows, contractRows] = await readSources(deps, declaration, { snapshots, signal });
+  if (algorithm > 2)
+    [applicationRows, contractRows] = [
+      await inLocalTime(session, applicationRows),
+      await inLocalTime(session, contractRows),
+    ];
+  requireExactCategories(declaration, applicationRows.columns);
   const optional = ({ columns }: QueryResult, name: string): string => (columns.has(name) ? name : 'NULL');
   const values = new Map([
     ...inputsOf(declaration).map(({ name, kind }) => [name, valueSql(name, kind)] as const),
     ...groupsOf(declaration).map((name) => [name, valueSql(name, 'category')] as const),
   ]);
   for (const each of protectedOf(declaration))
-    if (each.kind === 'number') values.set(each.name, await rangeSql(session, asked.relation, each));
+    if (each.kind === 'number')
+      values.set(each.name, await rangeSql(session, applicationRows.relation, each));
   for (const { variable, kind } of rivals.flatMap(({ characteristics }) => characteristics)) {
-    if (!asked.columns.has(variable))
+    if (!applicationRows.columns.has(variable))
       throw new ExpectedError(
         `applications: the champion or challenger reads ${variable}. Keep the column until that version is replaced; if the data are gone, select \`NULL AS ${variable}\`.`,
       );
@@ -275,14 +280,14 @@ export const gatherPeople = async (
   await session.connection.run(`CREATE OR REPLACE TABLE ${people} AS
     WITH contratos AS (
       SELECT CAST(proposta_id AS VARCHAR) AS _chave, ${outcomeSql({ ...declaration, asOf })} AS _resultado,
-        CAST(${optional(made, 'resultado')} AS DOUBLE) AS _retorno
-      FROM ${made.relation} WHERE CAST(data_contrato AS DATE) <= ${day}
+        CAST(${optional(contractRows, 'resultado')} AS DOUBLE) AS _retorno
+      FROM ${contractRows.relation} WHERE CAST(data_contrato AS DATE) <= ${day}
     ), propostas AS (
       SELECT CAST(proposta_id AS VARCHAR) AS _chave, CAST(date_trunc('month', data_proposta) AS DATE) AS _mes,
-        CAST(${optional(asked, 'valor')} AS DOUBLE) AS _valor,
-        CAST(${optional(asked, 'aprovada')} AS BOOLEAN) AS _decidida,
-        coalesce(CAST(${optional(asked, 'propensao')} AS DOUBLE), 1) AS _propensao, ${own.join(', ')}
-      FROM ${asked.relation} WHERE CAST(data_proposta AS DATE) <= ${day}
+        CAST(${optional(applicationRows, 'valor')} AS DOUBLE) AS _valor,
+        CAST(${optional(applicationRows, 'aprovada')} AS BOOLEAN) AS _decidida,
+        coalesce(CAST(${optional(applicationRows, 'propensao')} AS DOUBLE), 1) AS _propensao, ${own.join(', ')}
+      FROM ${applicationRows.relation} WHERE CAST(data_proposta AS DATE) <= ${day}
     )
     SELECT propostas.* EXCLUDE (_decidida, _propensao), _resultado, _retorno, _resultado = 'mau' AS _mau,
       coalesce(_decidida, _resultado IS NOT NULL) AS _aprovada, _propensao < 1 AS _explorada,

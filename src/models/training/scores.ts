@@ -19,7 +19,7 @@ export type Scores = {
   readonly isFresh: string;
 };
 
-const atOnce = 10_000;
+const batchSize = 10_000;
 
 /**
  * Returns the SQL that scores `pessoas` with a version. ONNX scores are computed here and stored in a session
@@ -45,10 +45,10 @@ export const scoresOf = async (
   const columns = onnx.inputs.map(({ variable }) => quoteName(variable)).join(', ');
   await connection.run(`CREATE OR REPLACE TABLE ${table} (chave VARCHAR, pontos INTEGER)`);
   const appender = await connection.createAppender(name);
-  for (let from = 0; ; from += atOnce) {
+  for (let from = 0; ; from += batchSize) {
     const rows = await allRows(
       connection,
-      `SELECT _chave, ${columns} FROM ${people} WHERE rowid >= ${from} AND rowid < ${from + atOnce}`,
+      `SELECT _chave, ${columns} FROM ${people} WHERE rowid >= ${from} AND rowid < ${from + batchSize}`,
     );
     if (rows.length === 0) break;
     const read = (rows as Person[]).map((row) => (exact ? row : readPerson(stored, row)));

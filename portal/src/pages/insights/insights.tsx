@@ -152,7 +152,7 @@ const Figure = ({ name, value, about }: { name: string; value: string; about: Re
 );
 
 const Reasons = ({ reasons, chosen }: { reasons: OrdersInsight['reasons']; chosen: string | undefined }) => {
-  const most = Math.max(...reasons.map(({ orders }) => orders));
+  const maxOrders = Math.max(...reasons.map(({ orders }) => orders));
   return (
     <Section title="Por que ficaram sem quórum">
       {reasons.length === 0 && <p className="soft">Nenhuma ordem ficou sem quórum.</p>}
@@ -168,7 +168,7 @@ const Reasons = ({ reasons, chosen }: { reasons: OrdersInsight['reasons']; chose
             >
               <span>{failureWords(reason)}</span>
               <span className="number soft">{count(orders)}</span>
-              <meter value={orders} max={most} aria-hidden />
+              <meter value={orders} max={maxOrders} aria-hidden />
             </Link>
           </li>
         ))}

@@ -276,7 +276,7 @@ const lifting = {
   other: 'Resolver a ressalva de',
 } as const;
 
-const mending = {
+const repairLabels = {
   confirm_operator: 'Confirmar o acesso de',
   activate_operator: 'Reativar o acesso de',
   grant_account_access: 'Dar acesso a',
@@ -291,7 +291,7 @@ export const stepWords = (state: LabCase, repairs: readonly Repair[]): string =>
   const [first] = repairs;
   const who = together([...new Set(repairs.map(({ person }) => nameIn(state, person)))]);
   if (!first || repairs.length > 1) return `Liberar ${who}`;
-  if (first.action !== 'lift_reservation') return `${mending[first.action]} ${who}`;
+  if (first.action !== 'lift_reservation') return `${repairLabels[first.action]} ${who}`;
   if (state.switched[first.person] === false) return `Ligar ${who}`;
   const { people, groups } = state.input;
   const holder =

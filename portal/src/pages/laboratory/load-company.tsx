@@ -15,11 +15,11 @@ import { caseOf, knownActs, type LabCase, type LabCompany } from './case.ts';
 
 type Load = { amountCents: number; change: (state: LabCase) => void };
 
-type Asked = Omit<LabCompany, 'name'> & { power: string };
+type RulesQuery = Omit<LabCompany, 'name'> & { power: string };
 
 const loadRules = async (
   call: Call,
-  { document: cnpj, areaId, platform, power }: Asked,
+  { document: cnpj, areaId, platform, power }: RulesQuery,
   { amountCents, change }: Load,
 ): Promise<void> => {
   const query = { areaId, platform, power };
@@ -42,18 +42,18 @@ export const LoadCompany = (load: Load) => {
 
 /** Finds companies by name if they have an order, and any company by its full CNPJ. */
 const useCompanies = (text: string) => {
-  const [asked] = useDebouncedValue(text.trim(), 150);
-  const cnpj = plainDocument(asked);
+  const [searchText] = useDebouncedValue(text.trim(), 150);
+  const cnpj = plainDocument(searchText);
   const isWhole = /^[0-9A-Z]{12}\d{2}$/.test(cnpj);
   const one = useApiQuery('GET /v1/companies/{cnpj}', { path: { cnpj }, when: isWhole });
   const some = useApiQuery('GET /v1/search', {
-    query: { q: asked },
-    when: !isWhole && asked.length > 1,
+    query: { q: searchText },
+    when: !isWhole && searchText.length > 1,
     keep: true,
   });
   const companies = isWhole ? (one.data?.name ? [one.data] : []) : (some.data?.companies ?? []);
   const { error, isFetching } = isWhole ? one : some;
-  const isMissing = asked.length > 1 && !error && !isFetching && companies.length === 0;
+  const isMissing = searchText.length > 1 && !error && !isFetching && companies.length === 0;
   return { companies, error, isMissing };
 };
 

@@ -32,7 +32,7 @@ export const LakePage = () => {
   const { state: sql, setState: setSql } = useDraft('sql', () => '');
   const [answer, setAnswer] = useState<LakeAnswer>();
   const editor = useRef<HTMLTextAreaElement>(null);
-  const ask = useAction(async () => {
+  const runQuery = useAction(async () => {
     setAnswer(await call('POST /v1/sql', { body: { sql, maxRows } }));
   });
   /** Inserts text at the cursor. In an empty editor, wraps it in a SELECT statement. */
@@ -48,13 +48,13 @@ export const LakePage = () => {
         isListed
         panel={tabela && <TablePanel key={tabela} table={tabela} insert={insert} />}
       >
-        <Form send={ask.run} className="stack">
+        <Form send={runQuery.run} className="stack">
           <SqlEditor ref={editor} sql={sql} onChange={setSql} />
           <div className="actions">
             <Button
               leftSection={<IconPlay size={14} aria-hidden />}
               rightSection={<Kbd>Ctrl ↵</Kbd>}
-              loading={ask.busy}
+              loading={runQuery.busy}
               disabled={sql.trim() === ''}
               type="submit"
             >
@@ -62,17 +62,17 @@ export const LakePage = () => {
             </Button>
             <span role="status" className="soft">
               {answer &&
-                !ask.busy &&
+                !runQuery.busy &&
                 `${counted(answer.rows.length, 'linha', 'linhas')}${answer.truncated ? ', e há mais,' : ''} em ${duration(answer.elapsedMs)}`}
             </span>
           </div>
         </Form>
-        {ask.problem && (
-          <ProblemNotice problem={ask.problem}>
-            <pre>{ask.problem.detail}</pre>
+        {runQuery.problem && (
+          <ProblemNotice problem={runQuery.problem}>
+            <pre>{runQuery.problem.detail}</pre>
           </ProblemNotice>
         )}
-        {answer && <Result answer={answer} isOld={ask.busy || ask.problem !== undefined} />}
+        {answer && <Result answer={answer} isOld={runQuery.busy || runQuery.problem !== undefined} />}
       </Page>
     </WithList>
   );
@@ -108,7 +108,7 @@ const layers: Record<string, string> = { gold: 'refinadas', silver: 'conferidas'
 
 const layerOf = (table: string): string => table.split('.')[0] ?? '';
 
-const placeOf = (layer: string): number => {
+const layerRank = (layer: string): number => {
   const known = Object.keys(layers);
   return known.includes(layer) ? known.indexOf(layer) : known.length;
 };
@@ -139,7 +139,7 @@ const Tables = ({ chosen }: { chosen: string | undefined }) => {
             );
           const groups = [...Map.groupBy(found, ({ table }) => layerOf(table))];
           return groups
-            .toSorted(([one], [other]) => placeOf(one) - placeOf(other))
+            .toSorted(([one], [other]) => layerRank(one) - layerRank(other))
             .map(([layer, tables]) => (
               <details key={layer} open={text !== '' || layer === 'gold' || layer === layerOf(chosen ?? '')}>
                 <summary>

@@ -125,7 +125,7 @@ const Decision = ({ decision: data }: { decision: CreditDecision }) => {
 };
 
 const Parts = ({ parts }: { parts: CreditDecision['parts'] }) => {
-  const most = Math.max(1, ...parts.map(({ points }) => Math.abs(points)));
+  const maxPoints = Math.max(1, ...parts.map(({ points }) => Math.abs(points)));
   return (
     <Section title="O que pesou, em pontos">
       <ul className="weights">
@@ -138,7 +138,7 @@ const Parts = ({ parts }: { parts: CreditDecision['parts'] }) => {
             <meter
               className={points < 0 ? 'against' : 'for'}
               value={Math.abs(points)}
-              max={most}
+              max={maxPoints}
               aria-hidden
             />
           </li>

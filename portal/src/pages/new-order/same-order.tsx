@@ -5,13 +5,13 @@ import { StateWord } from '../../parts/state.tsx';
 import { type NewOrderState, repeatedBy } from './form.ts';
 
 /** How many days back to look for a duplicate. An older match is rarely the same order. */
-const lately = 7;
+const recentDays = 7;
 
 /** Warns that an identical order exists. The user can still create the new one. */
 export const SameOrder = ({ state }: { state: NewOrderState }) => {
   const { requester, power } = state;
   const { data } = useApiQuery('GET /v1/orders', {
-    query: { q: plainDocument(requester.document), power, from: startOfDay(isoDay(new Date()), -lately) },
+    query: { q: plainDocument(requester.document), power, from: startOfDay(isoDay(new Date()), -recentDays) },
     when: requester.type === 'company',
   });
   const same = repeatedBy(state, data?.items ?? []);

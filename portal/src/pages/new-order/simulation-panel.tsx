@@ -61,7 +61,7 @@ export const SimulationPanel = ({
   const isReady = missing.length === 0;
   const shown = isReady ? result : undefined;
   const words = shown && headlineWords(shown);
-  const told = shown && stateOf(shown);
+  const status = shown && stateOf(shown);
   return (
     <Panel
       label="Simulação"
@@ -73,9 +73,9 @@ export const SimulationPanel = ({
       }
       foot={
         <div className="create">
-          {told && (
+          {status && (
             <div className="phone-only">
-              <StateWord tone={told.tone}>{told.word}</StateWord>
+              <StateWord tone={status.tone}>{status.word}</StateWord>
             </div>
           )}
           <Button type="submit" loading={create.busy} rightSection={<Kbd>Ctrl ↵</Kbd>}>
@@ -90,7 +90,7 @@ export const SimulationPanel = ({
       }
     >
       <div role="status" className={isOld && shown ? 'old' : undefined}>
-        {told && words && <Verdict {...told} {...words} />}
+        {status && words && <Verdict {...status} {...words} />}
         {failure && !isOld && (
           <Verdict
             tone="warn"

@@ -19,7 +19,7 @@ import { type GeneratedRules, missingOf, type NewOrderState, orderBody } from '.
 const pauseMs = 400;
 
 /** Interval at which a simulation is retried while a partner or the API is unavailable. */
-const againMs = 5_000;
+const retryMs = 5_000;
 
 /**
  * Whether the error is a technical failure or overload. Such errors say nothing about the order and must not
@@ -61,20 +61,20 @@ export const useSimulation = (
   const navigate = useNavigate();
   const { body, violations: unread } = orderBody(state, standards, made);
   const content = JSON.stringify(body);
-  const [rested] = useDebouncedValue(content, pauseMs);
+  const [debounced] = useDebouncedValue(content, pauseMs);
   const missing = missingOf(state, standards);
   const ready = missing.length === 0;
-  const asked = JSON.parse(rested) as Body<'POST /v1/orders/simulate'>;
+  const asked = JSON.parse(debounced) as Body<'POST /v1/orders/simulate'>;
   const { data, error, isPlaceholderData } = useApiQuery('POST /v1/orders/simulate', {
     body: asked,
-    when: ready && rested === content,
+    when: ready && debounced === content,
     keep: true,
     again: (answer, problem) =>
-      (problem ? isTechnical(problem) : answer?.waiting?.reason === 'waiting_partner') && againMs,
+      (problem ? isTechnical(problem) : answer?.waiting?.reason === 'waiting_partner') && retryMs,
   });
   const [refusal, setRefusal] = useState<{ content: string; violations: readonly Violation[] }>();
   const [held, setHeld] = useState<string>();
-  const isCurrent = rested === content && !isPlaceholderData;
+  const isCurrent = debounced === content && !isPlaceholderData;
   const failure = isCurrent && error && isTechnical(error) ? error : undefined;
 
   const create = useAction(async () => {

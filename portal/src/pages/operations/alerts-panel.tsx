@@ -44,7 +44,7 @@ export const AlertsPanel = ({ operation: { alerts, onCall } }: { operation: Oper
 const AlertRow = ({ alert }: { alert: Alert }) => {
   const { call, may } = useDesk();
   const { id, description, since, acknowledged } = alert;
-  const take = useChange(async () => {
+  const toggleAcknowledged = useChange(async () => {
     await call(
       acknowledged ? 'DELETE /v1/alerts/{alertId}/acknowledge' : 'POST /v1/alerts/{alertId}/acknowledge',
       { path: { alertId: id } },
@@ -59,14 +59,16 @@ const AlertRow = ({ alert }: { alert: Alert }) => {
           desde {instantInWords(since)}
           {acknowledged && `, com ${acknowledged.name ?? acknowledged.by}`}
         </p>
-        {take.problem && <p className="error">{problemWords(take.problem).title}</p>}
+        {toggleAcknowledged.problem && (
+          <p className="error">{problemWords(toggleAcknowledged.problem).title}</p>
+        )}
       </div>
       {may('ops:write') && (
         <Button
           variant={acknowledged ? 'subtle' : 'default'}
           size="xs"
-          loading={take.busy}
-          onClick={() => void take.run()}
+          loading={toggleAcknowledged.busy}
+          onClick={() => void toggleAcknowledged.run()}
         >
           {acknowledged ? 'Desfazer' : 'Assumir'}
         </Button>

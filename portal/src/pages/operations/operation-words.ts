@@ -78,15 +78,15 @@ export const operationWords = ({
   alerts,
   queues: all,
 }: Pick<Operation, 'partners' | 'alerts' | 'queues'>): OperationWords => {
-  const away = partners.filter(({ state }) => state === 'away');
-  const waiting = away.reduce((sum, { ordersWaiting }) => sum + ordersWaiting, 0);
-  if (away.length > 0) {
-    const systems = together(away.map((one) => partner[one.partner] ?? one.partner));
-    const verb = away.length > 1 ? 'Os sistemas de' : 'O sistema de';
+  const unavailable = partners.filter(({ state }) => state === 'away');
+  const waiting = unavailable.reduce((sum, { ordersWaiting }) => sum + ordersWaiting, 0);
+  if (unavailable.length > 0) {
+    const systems = together(unavailable.map((one) => partner[one.partner] ?? one.partner));
+    const verb = unavailable.length > 1 ? 'Os sistemas de' : 'O sistema de';
     return {
       tone: 'bad',
-      word: counted(away.length, 'problema agora', 'problemas agora'),
-      title: `${verb} ${systems} não ${away.length > 1 ? 'respondem' : 'responde'}${waiting > 0 ? `, e ${counted(waiting, 'ordem espera', 'ordens esperam')} por isso` : ''}`,
+      word: counted(unavailable.length, 'problema agora', 'problemas agora'),
+      title: `${verb} ${systems} não ${unavailable.length > 1 ? 'respondem' : 'responde'}${waiting > 0 ? `, e ${counted(waiting, 'ordem espera', 'ordens esperam')} por isso` : ''}`,
       detail: 'O resto funciona, e nenhuma ordem foi recusada por isso.',
       waiting,
     };

@@ -37,13 +37,13 @@ export const OperationsPage = () => {
 
 const Standing = ({ operation }: { operation: Operation }) => {
   const { partners, queues, sources, at } = operation;
-  const { detail, waiting, ...told } = operationWords(operation);
+  const { detail, waiting, ...verdict } = operationWords(operation);
   const pending = queues.filter((one) => one.waiting + one.active + one.dead > 0);
   return (
     <>
       <div role="status">
         <Verdict
-          {...told}
+          {...verdict}
           detail={
             <>
               {detail}{' '}

@@ -108,11 +108,11 @@ const Day = ({
   isAhead: boolean;
 }) => {
   if (isAhead) return <i className="ahead" />;
-  const told = one ? words[one.state] : 'nada';
+  const label = one ? words[one.state] : 'nada';
   return (
     <i
       className={one && one.state !== 'done' ? one.state : `rows-${one ? depth(one.rows, most) : 0}`}
-      title={`${shortDate(day)}: ${told}${one?.rows ? `, ${count(one.rows)} linhas` : ''}`}
+      title={`${shortDate(day)}: ${label}${one?.rows ? `, ${count(one.rows)} linhas` : ''}`}
     />
   );
 };

@@ -53,7 +53,7 @@ export const useChecks = (orders: readonly Order[]) => {
     .filter((text, at) => orders[at]?.violations.length === 0 && !answers.has(text))
     .slice(0, rowsAtOnce);
   const content = texts.join();
-  const [rested] = useDebouncedValue(content, 400);
+  const [debounced] = useDebouncedValue(content, 400);
   const { error, refetch } = useQuery<null, ApiProblem>({
     queryKey: ['rows', missing],
     queryFn: async ({ signal }) => {
@@ -73,7 +73,7 @@ export const useChecks = (orders: readonly Order[]) => {
       setAnswers((before) => new Map([...before, ...found]));
       return null;
     },
-    enabled: missing.length > 0 && rested === content,
+    enabled: missing.length > 0 && debounced === content,
   });
   const found = texts.map((text, at): CheckedRow | undefined => {
     const { violations = [] } = orders[at] ?? {};

@@ -72,11 +72,11 @@ export const ReviewsPage = () => {
 const doubtWords = ({ reservations, rules }: Item['doubts']): string => {
   const some = (many: number, one: string, more: string) =>
     many > 1 ? counted(many, one, more) : many && one;
-  const told = [
+  const labels = [
     some(reservations, 'ressalva em texto', 'ressalvas em texto'),
     some(rules, 'regra não lida', 'regras não lidas'),
   ];
-  return upperFirst(told.filter(Boolean).join(', ') || 'aprovação ou prazo a confirmar');
+  return upperFirst(labels.filter(Boolean).join(', ') || 'aprovação ou prazo a confirmar');
 };
 
 const QueueItem = ({ item, isCurrent }: { item: Item; isCurrent: boolean }) => {
