@@ -7,7 +7,7 @@ import { type Alert, alertTypes, severities } from './contract.ts';
 import { activeAlertKey } from './rules/evaluate.ts';
 import { saveAlerts, unclosedAlerts } from './store.ts';
 
-/** Prometheus bounds labels by nothing; whole pages belong elsewhere. */
+/** Prometheus does not limit the length of labels, so it is limited here. */
 const text = storableText(4_096);
 
 const told = z.looseObject({
@@ -15,7 +15,7 @@ const told = z.looseObject({
   labels: z
     .looseObject({
       alertname: z.string().min(1),
-      // Rules of others need not know our labels: such an alert still reaches people.
+      // External rules may lack Lastro's labels. The defaults let such alerts be routed anyway.
       type: z.enum(alertTypes).catch('application').default('application'),
       severity: z.enum(severities).catch('warning').default('warning'),
     })
@@ -27,7 +27,10 @@ const told = z.looseObject({
   startsAt: z.iso.datetime({ offset: true }),
 });
 
-/** What Alertmanager posts to a webhook (version 4, prometheus.io/docs/alerting/latest/configuration/#webhook_config). */
+/**
+ * The body of an Alertmanager webhook (version 4,
+ * prometheus.io/docs/alerting/latest/configuration/#webhook_config).
+ */
 export const alertmanagerSchema = z
   .looseObject({ version: z.literal('4'), alerts: z.array(told).max(1_000) })
   .meta({

@@ -15,10 +15,13 @@ export { liveAlerts } from './live.ts';
 
 const shipped = (name: string): string => fileURLToPath(new URL(`../../monitoring/${name}`, import.meta.url));
 
-/** Who is told where the sandbox keeps all mail; and an example for everybody else. */
+/** Path of the example routes file, which is also the default when the sandbox captures all mail. */
 export const exampleRoutes = shipped('routes.yml');
 
-/** The rules that the settings name. @throws ExpectedError for a file that can't be read, or a rule that would never fire */
+/**
+ * Loads the rules in `ALERT_RULES`. @throws ExpectedError for an unreadable file, or a rule that could never
+ * fire
+ */
 export const configuredRules = async ({
   ALERT_RULES: file = shipped('rules.yml'),
 }: Pick<Config, 'ALERT_RULES'>): Promise<RuleSet> =>
@@ -26,7 +29,7 @@ export const configuredRules = async ({
     ? { rules: [], reach: new Map() }
     : readRules(await readSettingFile('ALERT_RULES', file), file);
 
-/** Who is told, as the settings say. @throws ExpectedError for a file that can't be read, or that lacks something */
+/** Loads the routes in `ALERT_ROUTES`. @throws ExpectedError for an unreadable or incomplete file */
 export const configuredRoutes = async (
   { ALERT_ROUTES: file }: Pick<Config, 'ALERT_ROUTES'>,
   env: NodeJS.ProcessEnv,
@@ -53,7 +56,7 @@ type AlertsDeps = Pick<WatchDeps, 'db' | 'jobs' | 'log' | 'clock' | 'metrics' | 
 
 export type OpenAlerts = Awaited<ReturnType<typeof openAlerts>>;
 
-/** Opens what watches the desk and tells people. @throws ExpectedError for rules or routes that can't be used */
+/** Opens alert evaluation and notification. @throws ExpectedError for invalid rules or routes */
 export const openAlerts = async (deps: AlertsDeps) => {
   const { config, env, db, log, clock, service } = deps;
   const [rules, routes] = await Promise.all([configuredRules(config), configuredRoutes(config, env)]);
@@ -66,7 +69,7 @@ export const openAlerts = async (deps: AlertsDeps) => {
     endpoint,
     requestHandler: awsRequests({ connectionTimeout: 5_000, requestTimeout: 20_000 }),
   };
-  // Loaded only where they are asked for: the clients are large.
+  // The AWS clients are large, so they are imported only if configured.
   const services =
     place === undefined ? undefined : (await import('./actions/ecs.ts')).openServices(place, aws);
   const firewall =
@@ -83,24 +86,25 @@ export const openAlerts = async (deps: AlertsDeps) => {
   let timer: NodeJS.Timeout | undefined;
   return {
     routes,
-    /** What sends messages of alerts. */
+    /** The dependencies for delivering alert notifications. */
     deliver,
-    /** Whether an address is refused now, but for tokens that were good before. */
+    /** Whether an address is blocked. Tokens that were already verified are exempt from the block. */
     isBlocked: blocked.isBlocked,
-    /** The desk's processes, where Amazon ECS runs them. */
+    /** Lastro's ECS services, if it runs on Amazon ECS. */
     services,
-    /** Begins to watch the desk, until `close`. */
+    /** Starts periodic evaluation, which runs until `close`. */
     start: (): void => {
       void watch.round();
       timer = setInterval(() => void watch.round(), evaluationIntervalMs).unref();
     },
-    /** Looks at once, beside the usual rounds: something has changed that people wait for. */
+    /** Triggers an extra evaluation now, for a change that should be reported without delay. */
     look: (): void => {
       if (timer) void watch.look();
     },
     close: async (): Promise<void> => {
       clearInterval(timer);
-      // A partner that goes while the process ends must not have it take the lease again.
+      // Clearing the timer disables `look`, so that a partner outage during shutdown cannot reacquire the
+      // lease.
       timer = undefined;
       blocked.close();
       await watch.close();

@@ -14,7 +14,7 @@ const labels = (text: string, before: Record<string, string[]> = {}): Record<str
 
 const load = (): Promise<typeof import('./commands.ts')> => import('./commands.ts');
 
-/** `lastro alerts …` */
+/** Registers the `lastro alerts` commands. */
 export const register: RegisterCommands = (program, context) => {
   const alerts = program
     .command('alerts')

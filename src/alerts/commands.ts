@@ -18,7 +18,10 @@ import { type AlertView, actionView } from './view.ts';
 
 export type Json = { readonly json?: boolean | undefined };
 
-/** As `lastro up` has it: where the sandbox keeps all mail, the example's people are told. */
+/**
+ * Loads the routes as `lastro up` does: if the sandbox captures all mail, the default is the example routes
+ * file.
+ */
 const routesOf = (context: CliContext): Promise<Routes> => {
   const config = context.config();
   const isTrial = usesSandbox(config) && config.SMTP_URL === undefined;
@@ -37,7 +40,10 @@ const clock = (): Date => new Date();
 const minute = (instant: string): string => instant.slice(0, 16).replace('T', ' ');
 const me = ({ env }: CliContext): string => runOrigin(env).startedBy;
 
-/** Who holds the database may see and do all of it; what the API would refuse is an answer here too. */
+/**
+ * Runs an operation directly on the database, with full permissions, and converts API problems to command
+ * errors.
+ */
 const handled = async <T>(context: CliContext, act: (deps: HandlingDeps) => Promise<T>): Promise<T> => {
   const db = await context.postgres();
   try {

@@ -3,7 +3,7 @@ import type { Labels } from './promql/values.ts';
 export const alertTypes = ['infrastructure', 'application', 'security', 'business'] as const;
 export type AlertType = (typeof alertTypes)[number];
 
-/** Worst first. */
+/** Alert severities, most severe first. */
 export const severities = ['critical', 'warning', 'info'] as const;
 export type Severity = (typeof severities)[number];
 
@@ -13,11 +13,11 @@ export type ActiveAlert = {
   readonly labels: Labels;
   readonly annotations: Labels;
   readonly since: Date;
-  /** false: it has not lasted as long as its rule wants. */
+  /** False while the condition has not yet lasted for the rule's `for` duration. */
   readonly firing: boolean;
 };
 
-/** One such condition from its beginning to its end. When it comes again, it is another alert. */
+/** One occurrence of a condition, from start to resolution. A recurrence is a new alert. */
 export type Alert = {
   /** `alr_` and a ULID. */
   readonly id: string;
@@ -26,7 +26,7 @@ export type Alert = {
   readonly severity: Severity;
   readonly labels: Labels;
   readonly annotations: Labels;
-  /** Who found it: our own rules, or an Alertmanager that told us. */
+  /** Origin of the alert: Lastro's own rules or an external Alertmanager. */
   readonly source: 'rules' | 'alertmanager';
   readonly state: 'pending' | 'firing' | 'resolved';
   readonly since: Date;
@@ -36,23 +36,26 @@ export type Alert = {
 
 /** One message to one address of a receiver. */
 export type Message = {
-  /** `alm_` and a ULID: a receiver that gets it twice can tell. */
+  /** `alm_` and a ULID. Receivers can use it to detect duplicates. */
   readonly id: string;
   readonly receiver: string;
   readonly channel: string;
-  /** As the routes file has it: an address, or the setting that holds it. */
+  /** The value from the routes file: an address, or the name of the setting that contains it. */
   readonly target: string;
-  /** The name of the alerts that it is about. */
+  /** The name shared by the message's alerts. */
   readonly group: string;
-  /** `again`: nobody has taken it. `escalated`: so somebody else is told, too. */
+  /**
+   * Why the message is sent. `again` repeats an unacknowledged alert; `escalated` sends it to a further
+   * receiver.
+   */
   readonly reason: 'new' | 'again' | 'escalated' | 'ended';
-  /** Ids of alerts that it says fire, and that it says are over. */
+  /** Ids of the alerts reported as firing (`begun`) and as resolved (`ended`). */
   readonly begun: readonly string[];
   readonly ended: readonly string[];
   readonly at: Date;
 };
 
-/** Nobody is notified of matching alerts for some time. */
+/** A silence, which suppresses notifications of matching alerts for a period. */
 export type Silence = {
   readonly id: string;
   readonly match: Readonly<Record<string, string | string[]>>;

@@ -5,14 +5,14 @@ import { isClosed, type Known, planMessages } from './routing/plan.ts';
 import type { Routes } from './routing/routes-file.ts';
 import { activeAlertKey } from './rules/evaluate.ts';
 
-/** What an evaluation changes. */
+/** The changes produced by one evaluation. */
 export type Outcome = {
-  /** New and changed ones. `settled`: nobody has to be told of it any more. */
+  /** New and changed alerts. `settled` means that an alert needs no further notification. */
   readonly alerts: readonly (Alert & { readonly settled: boolean })[];
-  /** Pending ones that came to nothing. */
+  /** Ids of pending alerts that cleared before firing. */
   readonly dropped: readonly string[];
   readonly messages: readonly Message[];
-  /** What is known after it. */
+  /** The state after the evaluation. */
   readonly known: Known;
 };
 
@@ -25,7 +25,7 @@ export const activeAlertsOf = (alerts: readonly Alert[]): ActiveAlert[] =>
 const opened = (trouble: ActiveAlert, now: Date): Alert => ({
   id: newId('alr', now),
   name: trouble.name,
-  // A rule without them is refused when it is read.
+  // The casts are safe: a rule without these labels is rejected on load.
   type: trouble.labels['type'] as Alert['type'],
   severity: trouble.labels['severity'] as Alert['severity'],
   labels: trouble.labels,

@@ -13,8 +13,8 @@ import { deadLetterOf } from '../platform/jobs/queue.ts';
 import { runOrigin, runUnderLease } from '../platform/jobs/runs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 
-// A real Prometheus (Debian's package prometheus; PROMETHEUS names another place) reads a desk as the collector is told to, its rules,
-// and what the dashboard asks.
+// Runs a real Prometheus (Debian package `prometheus`, or the path in PROMETHEUS). It scrapes Lastro with the
+// collector's configuration, and evaluates the rules and the dashboard's queries.
 const program = process.env['PROMETHEUS'] || 'prometheus';
 const root = new URL('../../', import.meta.url);
 const there = await promisify(execFile)(program, ['--version']).then(
@@ -74,7 +74,7 @@ it.skipIf(!there)(
     const { panels } = JSON.parse(await readFile(new URL('monitoring/grafana/desk.json', root), 'utf8')) as {
       panels: { title: string; targets: { expr: string }[] }[];
     };
-    // Everything that a panel shows has to happen: a failure in spite of retries, verdicts, tokens that are refused, a run.
+    // Produce data for every panel: a failure despite retries, verdicts, rejected tokens and a run.
     desk.sandbox.faults.add({ partner: 'people', kind: 'error', times: 3 });
     await desk.place(orderOf('joint'));
     await desk.decide(orderOf('no_representatives'));
@@ -82,7 +82,8 @@ it.skipIf(!there)(
     const { db: pool, clock } = desk.parts;
     const run = { kind: 'test', subject: 'test', source: 'test', origin: runOrigin({}) };
     await runUnderLease({ pool, clock }, run, async () => {});
-    // Queue depths are sampled once a minute, so only a job that nobody takes is sure to be counted as waiting.
+    // Queue depths are sampled once a minute, so only a job that no worker consumes is sure to be counted as
+    // waiting.
     const deadLetters = { ...notificationQueue, name: deadLetterOf(notificationQueue.name) };
     await transaction(pool, (tx) =>
       desk.parts.jobs.enqueue(tx, deadLetters, { orderKey: 'none', requestId: 'none' }),

@@ -70,7 +70,7 @@ it('fails where the provider does not take it, keeps why without personal data, 
     `SELECT attempts, last_error FROM alert_messages WHERE message_id = 'alm_2'`,
   );
   expect(rows).toEqual([{ attempts: 2, last_error: expect.not.stringContaining('ana@banco.example') }]);
-  // Redriven once the mailbox is there.
+  // Simulate a redrive after the mailbox was created.
   await deliverMessage(
     deps(async () => {}),
     { messageId: 'alm_2' },

@@ -22,7 +22,7 @@ export const alertMessageQueue: Queue<{ messageId: string }> = {
 
 export type SendDeps = ChannelDeps & { readonly publicUrl: string };
 
-/** Sends a message about these alerts, as they are now. @throws Error where it was not taken */
+/** Sends a message with the current state of its alerts. @throws Error if the provider did not accept it */
 export const sendMessage = (deps: SendDeps, message: Message, alerts: readonly Alert[]): Promise<void> => {
   const byId = new Map(alerts.map((alert) => [alert.id, alert]));
   const of = (ids: readonly string[]): Alert[] => ids.flatMap((id) => byId.get(id) ?? []);
@@ -35,7 +35,7 @@ export const sendMessage = (deps: SendDeps, message: Message, alerts: readonly A
   return channels[message.channel as ChannelName].send(deps, message.target, notice);
 };
 
-/** Sends a test to every address of a receiver, and says of each whether it was taken. */
+/** Sends a test notification to every address of a receiver, and returns the result for each. */
 export const sendTest = (
   deps: SendDeps,
   routes: Routes,
@@ -89,8 +89,8 @@ export type DeliverDeps = SendDeps & {
 };
 
 /**
- * Sends one stored message, unless it was sent or another process is at it (`sendExclusively`). Killed between the provider's
- * answer and the note, it is sent once more, under the same id.
+ * Sends a stored message, unless it was already sent or another process is sending it (`sendExclusively`).
+ * After a crash between the provider's response and the database update, it is sent again with the same id.
  */
 export const deliverMessage = async (
   deps: DeliverDeps,

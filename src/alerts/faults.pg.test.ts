@@ -10,11 +10,11 @@ import { transactionsOver } from '../../test/services/visibility.ts';
 import { sealAudit } from '../platform/security/audit.ts';
 import { checkAudit } from '../platform/security/audit-check.ts';
 
-// Real faults of a whole desk, one after the other: who is told within a minute, and that it is over once it is. Those of backups,
-// tables and credit models are where these are tested.
+// Injects real faults into a running desk, and checks who is notified within a minute of each fault and of
+// its resolution. Alerts for backups, tables and credit models are tested with those modules.
 const run = promisify(execFile);
 const disk = await mkdtemp(join(tmpdir(), 'lastro-disk-'));
-/** A disk of its own, to be filled: only root may have one. */
+/** Whether a small tmpfs could be mounted for the disk-full test, which requires root. */
 const hasDisk = await run('mount', ['-t', 'tmpfs', '-o', 'size=32m', 'tmpfs', disk]).then(
   () => true,
   () => false,
@@ -25,7 +25,7 @@ let watch: AlertWatch;
 let passed = 0;
 
 beforeAll(async () => {
-  // Breakers and counts of a minute go by the clock: for them, too, the time between rounds passes.
+  // Circuit breakers and per-minute counters use `Date.now`, so it must advance between evaluations too.
   const now = Date.now;
   vi.spyOn(Date, 'now').mockImplementation(() => now() + passed);
   desk = await openDesk({ worker: false, env: hasDisk ? { LASTRO_HOME: disk } : {} });
@@ -75,7 +75,7 @@ it('a partner that is away', async () => {
 it('somebody who tries tokens', async () => {
   const guess = (): Promise<unknown> =>
     desk.call('GET', '/v1/orders', { as: 'eyJhbGciOiJub25lIn0.e30.guess' });
-  // They are counted by full minutes: at the beginning of one.
+  // Rejected tokens are counted per clock minute, so advance to the start of one.
   passed += 60_000 - (Date.now() % 60_000);
   await Promise.all(Array.from({ length: 105 }, guess));
   expect(await watch.notifiedWithinAMinute()).toEqual([
@@ -104,7 +104,7 @@ it('an audit trail that somebody touched', async () => {
 
 it('orders that find no quorum', async () => {
   const refused = (): Promise<unknown> => desk.decide(orderOf('no_representatives'));
-  // What is counted for the first time has not grown yet.
+  // A counter's first sample shows no increase, so create the series first.
   await refused();
   expect(await watch.notifiedWithinAMinute()).toEqual([]);
   await Promise.all(Array.from({ length: 22 }, refused));

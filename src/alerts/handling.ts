@@ -8,13 +8,13 @@ import { maskText } from '../shared/mask.ts';
 import type { Alert, Silence } from './contract.ts';
 import { endSilence, findAlerts, insertSilence, setAcknowledgement } from './store.ts';
 
-/** What people do about alerts. Each act is in the audit trail. */
+/** Dependencies of operator actions on alerts. Each action is recorded in the audit trail. */
 export type HandlingDeps = { readonly db: Pool; readonly clock: () => Date };
 
-/** Areas whose alerts somebody may see, besides those of no area; null: all. */
+/** The areas whose alerts a caller may see; null means all. Alerts without an area are always visible. */
 export type Areas = readonly string[] | null;
 
-/** @throws Problem `not-found`, also for an alert of an area that is not theirs */
+/** Returns an alert. @throws Problem `not-found`, also if the caller may not see the alert's area */
 export const findAlert = async (
   { db }: Pick<HandlingDeps, 'db'>,
   areas: Areas,
@@ -28,9 +28,9 @@ export const findAlert = async (
 };
 
 /**
- * Acknowledges an alert, or with `taken` false withdraws that. Nobody is notified of an acknowledged alert again.
- * Repeating it changes nothing.
- * @throws Problem `not-found`; `conflict` where it is over, or somebody else has it
+ * Acknowledges an alert, which stops repeat notifications, or removes the acknowledgement if `taken` is
+ * false. Idempotent.
+ * @throws Problem `not-found`; `conflict` if the alert is resolved or another user has acknowledged it
  */
 export const acknowledgeAlert = async (
   deps: HandlingDeps,
@@ -69,7 +69,7 @@ export const silenceAlerts = ({ db, clock }: HandlingDeps, by: string, given: Ne
 
 export type NewSilence = Pick<Silence, 'match' | 'reason'> & { readonly hours: number };
 
-/** Ends a silence now. @throws Problem `not-found` where there is none such in force */
+/** Ends a silence now. @throws Problem `not-found` if it does not exist or has ended */
 export const unsilenceAlerts = ({ db, clock }: HandlingDeps, by: string, id: string): Promise<Silence> =>
   transaction(db, async (tx) => {
     const at = clock();
@@ -81,7 +81,7 @@ export const unsilenceAlerts = ({ db, clock }: HandlingDeps, by: string, id: str
 
 export type RedriveDeps = HandlingDeps & { readonly jobs: Pick<Jobs, 'overview' | 'redrive'> };
 
-/** Gives the dead jobs of a queue another chance. @throws Problem `not-found` where there is no such queue */
+/** Requeues the dead jobs of a queue. @throws Problem `not-found` for an unknown queue */
 export const redriveQueue = async (
   { db, clock, jobs }: RedriveDeps,
   by: string,

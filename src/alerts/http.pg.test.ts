@@ -21,7 +21,7 @@ beforeAll(async () => {
     metrics: openMetrics('test'),
     limits: { client: 1_000, address: 1_000, refused: 1_000 },
     ready: async () => {},
-    // `ana CRD01 ops:read`: who, area, scopes.
+    // The test token lists subject, area and scopes: `ana CRD01 ops:read`.
     authenticate: async (authorization = '') => {
       const [subject = '', area = '', ...scopes] = authorization.split(' ');
       return {
@@ -225,6 +225,6 @@ it("takes over an Alertmanager's alerts, once, with their end", async () => {
     { id: open[0].id, state: 'resolved' },
   ]);
   expect((await call(ana, 'POST', path, { version: '3', alerts: [] })).status).toBe(422);
-  // PostgreSQL keeps no U+0000.
+  // PostgreSQL cannot store U+0000.
   expect((await call(ana, 'POST', path, told('firing', { node: 'n\0' }))).status).toBe(422);
 });

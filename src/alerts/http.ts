@@ -49,7 +49,7 @@ const viewOne = async (deps: AlertsReader, alert: Alert): Promise<AlertView> => 
   return view;
 };
 
-/** The routes of alerts: who is told of what is in the routes file, what somebody does about it is here. */
+/** HTTP routes to list, acknowledge and silence alerts. The routes file decides who is notified. */
 export const alertRoutes =
   (deps: AlertRoutesDeps): Routes =>
   async (app) => {

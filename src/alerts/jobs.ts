@@ -5,10 +5,10 @@ import type { Services } from './actions/ecs.ts';
 import { alertActionQueue, runAction } from './actions/run.ts';
 import { alertMessageQueue, type DeliverDeps, deliverMessage } from './deliver.ts';
 
-/** Every queue of alerts: declared by each process that adds to them or works on them. */
+/** The alert queues. Every process that produces or consumes their jobs declares them. */
 export const alertQueues: readonly Queue<object>[] = [alertMessageQueue, alertActionQueue];
 
-/** Takes the jobs of alerts until the job system is closed. */
+/** Starts the workers of the alert queues, which run until the job system is closed. */
 export const workOnAlerts = async (
   deps: DeliverDeps & {
     readonly jobs: Jobs;

@@ -1,7 +1,7 @@
 import { visibleAreas } from '../platform/http/auth.ts';
 import { type LiveTopic, writtenSinceSql } from '../platform/http/live.ts';
 
-/** Alerts: when they begin and end, and when somebody takes one. */
+/** Live events for alerts that fire, are acknowledged or are resolved. */
 export const liveAlerts: LiveTopic = {
   scope: 'ops:read',
   changes: async (db, principal, { snapshot }) => {

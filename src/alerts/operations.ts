@@ -13,7 +13,7 @@ const minutes = 5;
 const calls = (outcome: string): string =>
   `sum by (partner) (rate(lastro_partner_call_seconds_count{outcome!~"${outcome}"}[${minutes}m]))`;
 
-/** What processes tell of the partners, in the language of the rules: it holds for all processes together. */
+/** PromQL queries for partner health, aggregated over all processes. */
 const partnerQueries = {
   breaker: compileQuery('max by (partner) (lastro_partner_breaker_state)'),
   slowest: compileQuery(
@@ -26,10 +26,10 @@ const partnerQueries = {
 /** The metrics that every process must store for the operations view, whatever the rules need. */
 export const operationsLookback = maxLookbacks(Object.values(partnerQueries).map(({ reach }) => reach));
 
-/** A process that has told nothing for so long tells nothing of now. */
+/** A process's metrics are stale if it has reported nothing for this long. */
 const silentMs = 45_000;
 
-/** Above it a partner that answers counts as unstable. */
+/** Failure rate above which a reachable partner counts as unstable. */
 const unstableFailures = 0.05;
 
 const partnerSchema = z.object({
@@ -107,7 +107,7 @@ export const operationsSchema = z
 
 export type Operations = z.output<typeof operationsSchema>;
 
-/** Each partner as all processes together know it. */
+/** Returns the health of each partner, aggregated over all processes. */
 const partnerStates = async (db: Pool, now: Date): Promise<Operations['partners']> => {
   const ms = now.getTime();
   const history = openHistory(operationsLookback);
@@ -142,7 +142,7 @@ const partnerStates = async (db: Pool, now: Date): Promise<Operations['partners'
   });
 };
 
-/** What the ledger knows of the last six weeks, by source and day. */
+/** Returns the ingestion state of the last six weeks from the ledger, by source and day. */
 const sourceDays = async (db: Pool, now: Date): Promise<Operations['sources']> => {
   const { rows } = await db.query<{
     kind: string;
@@ -171,7 +171,7 @@ const sourceDays = async (db: Pool, now: Date): Promise<Operations['sources']> =
 
 export type OperationsDeps = AlertsReader & { readonly jobs: Pick<Jobs, 'overview'> };
 
-/** Everything that somebody on duty wants to know first. `areas`: whose alerts they may see; null: all. */
+/** Returns the on-call overview. `areas` limits the visible alerts; null means all areas. */
 export const readOperations = async (
   deps: OperationsDeps,
   areas: readonly string[] | null,

@@ -7,7 +7,7 @@ import { type AlertView, alertView } from './view.ts';
 
 export type AlertsReader = { readonly db: Pool; readonly clock: () => Date; readonly routes: Routes };
 
-/** Alerts with who was told of them, as people see them. */
+/** Builds the API views of alerts, with their notifications and actions. */
 export const viewAlerts = async (
   { db, clock, routes }: AlertsReader,
   alerts: readonly Alert[],
@@ -24,7 +24,7 @@ export const viewAlerts = async (
   return alerts.map((alert) => alertView(alert, { messages, actions, silences, names, routes, now }));
 };
 
-/** A page of alerts, newest first; `next` begins the page after it. */
+/** Returns a page of alerts, newest first. `next` is the cursor of the following page. */
 export const listAlertViews = async (
   deps: AlertsReader,
   filter: AlertFilter,

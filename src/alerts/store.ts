@@ -30,14 +30,14 @@ export type AlertFilter = {
   readonly state: 'open' | 'resolved' | 'all';
   readonly type?: Alert['type'] | undefined;
   readonly severity?: Alert['severity'] | undefined;
-  /** Of these areas, and those of no area; null: all. */
+  /** Limits the result to these areas, plus alerts without an area; null means all. */
   readonly areas: readonly string[] | null;
-  /** The id that the page before ended with. */
+  /** Cursor: the id of the previous page's last alert. */
   readonly after?: string | undefined;
   readonly limit: number;
 };
 
-/** Newest first. Pending ones are nobody's business yet. */
+/** Lists alerts, newest first. Pending alerts are never listed. */
 export const listAlerts = (
   db: Db,
   { state, type, severity, areas, after, limit }: AlertFilter,
@@ -56,8 +56,8 @@ const statesOf = { open: ['firing'], resolved: ['resolved'], all: ['firing', 're
 const fingerprintOf = (alert: Alert): string => hash('sha256', activeAlertKey(alert)).slice(0, 32);
 
 /**
- * Writes alerts as they are now; who took one is not touched. One that another process has opened meanwhile for the
- * same trouble stays the only one.
+ * Upserts alerts without changing their acknowledgements. A new alert is skipped if another process has
+ * already opened one for the same condition.
  */
 export const saveAlerts = async (
   tx: Tx,
@@ -131,7 +131,7 @@ const readMessages = async (db: Db, which: string, value: unknown): Promise<Stor
 export const messagesForAlerts = (db: Db, alertIds: readonly string[]): Promise<StoredMessage[]> =>
   readMessages(db, 'WHERE (begun || ended) && $1 ORDER BY message_id', alertIds);
 
-/** Undefined: it was sent, or is not kept any more. */
+/** Returns a message, or undefined if it was already sent or has been deleted. */
 export const unsentMessage = async (db: Db, id: string): Promise<StoredMessage | undefined> =>
   (await readMessages(db, `WHERE message_id = $1 AND state <> 'sent'`, id))[0];
 
@@ -149,7 +149,7 @@ export const recordAttempt = async (
   );
 };
 
-/** Answers the ids of those that are new, and still have to go out. */
+/** Inserts messages, and returns the ids of the new ones that are still to be sent. */
 export const saveMessages = async (tx: Tx, messages: readonly StoredMessage[]): Promise<string[]> => {
   const added: string[] = [];
   for (const message of messages) {
@@ -209,7 +209,7 @@ export const insertSilence = async (
   );
 };
 
-/** Undefined: no such silence was in force. */
+/** Ends a silence and returns it, or undefined if it was not active. */
 export const endSilence = async (tx: Tx, id: string, at: Date): Promise<Silence | undefined> => {
   const { rows } = await tx.query<Silence>(
     `UPDATE alert_silences SET ends_at = $2 WHERE silence_id = $1 AND ends_at > $2 RETURNING ${silenceColumns}`,
@@ -226,7 +226,7 @@ export const saveReading = async (db: Db, { instance, ms, samples }: Reading): P
   );
 };
 
-/** What all other processes have told since then, oldest first. */
+/** Returns the metric readings of all other processes after `since`, oldest first. */
 export const readingsSince = async (db: Db, since: Date, own: string): Promise<Reading[]> => {
   const { rows } = await db.query<{ instance: string; read_at: Date; samples: string }>(
     'SELECT * FROM metric_readings WHERE read_at > $1 AND instance <> $2 ORDER BY read_at',

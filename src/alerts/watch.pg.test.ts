@@ -13,7 +13,7 @@ import { readRules } from './rules/rule-file.ts';
 import { downsampleReadings, listAlerts } from './store.ts';
 import { openWatch, type Watch, type WatchDeps } from './watch.ts';
 
-// Time is the test's own: a round is a call. Database and mail server are real.
+// The clock is simulated, and each evaluation is an explicit call. The database and mail server are real.
 const rules = readRules(
   `groups:
     - name: test
@@ -59,7 +59,7 @@ afterAll(async () => {
 
 type Process = Watch & { breaker: Gauge<'partner'>; running: Gauge<'part'>; end: () => Promise<void> };
 
-/** A process of the desk, as far as alerts go. */
+/** Starts the alerting part of a simulated Lastro process. */
 const startProcess = (instance: string, url = database.url, changes: Partial<WatchDeps> = {}): Process => {
   const db = openPool({ url, max: 3 });
   const metrics = openMetrics('test');
@@ -94,7 +94,7 @@ const startProcess = (instance: string, url = database.url, changes: Partial<Wat
   };
 };
 
-/** Rounds of these processes, 15 s apart. */
+/** Runs `count` evaluations in each process, 15 s apart. */
 const rounds = async (count: number, ...processes: Watch[]): Promise<void> => {
   for (let each = 0; each < count; each++) {
     now += 15_000;
@@ -131,7 +131,7 @@ it('goes on in another process when the one that evaluates dies, which is an ale
   api.breaker.set({ partner: 'people' }, 2);
   await rounds(3, worker, api);
   expect(subjects()).toEqual(['[Aviso] O parceiro people não responde']);
-  // Nobody lets go of the lease: it runs out by the database's clock.
+  // The dead process does not release its lease, so expire it by the database's clock.
   await database.pool.query(`UPDATE leases SET expires_at = now() - interval '1 s'`);
   await rounds(1, api);
   expect(subjects()).toHaveLength(1);

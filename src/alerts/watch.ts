@@ -44,12 +44,12 @@ export const evaluationIntervalMs = 15_000;
 /** A process that has stored no metrics for so long has stopped. */
 const silentMs = 20_000;
 
-/** How long the others wait for a process that evaluated the rules and died. */
+/** Lease duration, and so the failover delay when the evaluating process dies. */
 const leaseTtlMs = 20_000;
 
 const forgetEveryMs = 600_000;
 
-/** Messages that go out at once. */
+/** Maximum number of concurrent deliveries. */
 const sentAtOnce = 4;
 
 const isAway = ({ labels, value }: Sample): boolean =>
@@ -58,15 +58,15 @@ const isAway = ({ labels, value }: Sample): boolean =>
 export type WatchDeps = DeliverDeps & {
   readonly jobs: Pick<Jobs, 'enqueue'>;
   readonly metrics: Metrics;
-  /** `api`, `worker`; a label of all that the process tells. */
+  /** The `service` label on all of this process's metrics, such as `api` or `worker`. */
   readonly service: string;
-  /** Names this process among all. */
+  /** Unique name of this process. */
   readonly instance: string;
   readonly rules: RuleSet;
   readonly routes: Routes;
-  /** What the desk may do by itself about alerts. */
+  /** The automatic actions that alerts may trigger. */
   readonly allowed: ReadonlySet<string>;
-  /** undefined: blocked addresses are refused by the desk alone. */
+  /** If undefined, only Lastro itself rejects blocked addresses. */
   readonly firewall?: Firewall | undefined;
 };
 
@@ -80,9 +80,10 @@ const nothing: Found = { alerts: [], dropped: [], messages: [] };
 const planned = (message: Message): StoredMessage => ({ ...message, state: 'pending', sentAt: null });
 
 /**
- * Evaluates the alert rules. Every process stores its metrics; one of them, under a lease, evaluates the rules over the
- * metrics of all and notifies people. When it dies, another one continues with the same alerts. While the database is
- * away it continues alone with what it knows, notifies people itself, and stores later whom it notified.
+ * Evaluates the alert rules. Every process stores its metrics; the one that holds the lease evaluates the
+ * rules over all of them and sends notifications. If it dies, another process continues with the same alerts.
+ * During a database outage the leader continues from its in-memory state, sends notifications directly, and
+ * stores them afterwards.
  */
 export const openWatch = (deps: WatchDeps) => {
   const { db, log, clock, metrics, service, instance, rules, routes, firewall } = deps;
@@ -94,12 +95,12 @@ export const openWatch = (deps: WatchDeps) => {
   );
   let fence: Fence | undefined;
   let known: Known = { alerts: [], messages: [], silences: [] };
-  /** Until when the others' readings are known. */
+  /** Time up to which the other processes' readings have been loaded. */
   let readMs = 0;
-  /** Of the time while the database was away. */
+  /** Changes made during a database outage, to be saved when it ends. */
   let unsaved = nothing;
   let isGuarding = false;
-  /** Ends when all messages of the rounds so far were taken or refused. */
+  /** Resolves when all deliveries started so far have succeeded or failed. */
   let sending = Promise.resolve();
 
   const ask = (now: Date): Outcome => {
@@ -108,7 +109,7 @@ export const openWatch = (deps: WatchDeps) => {
     for (const alert of outcome.alerts) tell(alert);
     return outcome;
   };
-  /** The log tells of every alert, whoever else is told. */
+  /** Logs an alert that is firing or resolved, regardless of the routes. */
   const tell = ({ id, name, state, severity, labels, annotations }: Alert): void => {
     if (state === 'pending') return;
     const level = state === 'resolved' ? 'info' : severity === 'critical' ? 'error' : 'warn';
@@ -158,16 +159,21 @@ export const openWatch = (deps: WatchDeps) => {
         await assertFence(tx, held);
         await save(tx, { ...outcome, messages: outcome.messages.map(planned) });
       });
-    // Not before: where the database went away meanwhile, nobody was told, and this process does it alone.
+    // Update the state only after the commit. If the database failed, nothing was sent, and the offline
+    // evaluation must plan the messages again.
     known = outcome.known;
-    // At once and from here: the job is for what fails, and there may be no worker to take it. Beside the rounds: while a
-    // provider gives no answer this process goes on looking, and telling the others that it is there.
+    // Deliver immediately from this process: the job is only for retries, and no worker may be running.
+    // Deliveries run in the background, so that a hanging provider does not stop evaluation or metric
+    // reporting.
     const sent = mapSettled(outcome.messages, sentAtOnce, ({ id: messageId }) =>
       deliverMessage(deps, { messageId }, { attempt: 0 }).catch(() => {}),
     );
     sending = Promise.all([sending, sent]).then(() => {});
   };
-  /** Beside the rounds: nobody who has to be told waits for a firewall that gives no answer. */
+  /**
+   * Syncs the blocked addresses to the firewall. It runs in the background, so that a hanging firewall does
+   * not delay notifications.
+   */
   const keepFirewall = async (): Promise<void> => {
     if (!firewall || isGuarding) return;
     isGuarding = true;
@@ -213,7 +219,7 @@ export const openWatch = (deps: WatchDeps) => {
     const now = clock();
     const reading = await read(now);
     history.add(reading);
-    // Not to wait for it first: a machine that is lost gives no answer for long.
+    // Skip the database if it is known to be down, since calls to a lost host take long to time out.
     if (fence && reading.samples.some(isAway)) return lookAlone(now);
     try {
       await saveReading(db, reading);
@@ -229,7 +235,7 @@ export const openWatch = (deps: WatchDeps) => {
   };
   let isClosed = false;
   let running: Promise<void> | undefined;
-  // One at a time: while the database is away a round may take longer than the time to the next.
+  // Evaluations never overlap. During a database outage one can take longer than the interval.
   const round = async (): Promise<void> => {
     running ??= lookOnce()
       .catch((error: unknown) => log.error({ err: error }, 'alert evaluation failed; will retry'))
@@ -240,16 +246,22 @@ export const openWatch = (deps: WatchDeps) => {
     await sending;
   };
   return {
-    /** Looks once, and has people told: to be called every `evaluationIntervalMs`, whatever the last one waits for. Never throws. */
+    /**
+     * Runs one evaluation and waits for its deliveries. Call it every `evaluationIntervalMs`, even if the
+     * last call is pending. Never throws.
+     */
     round,
-    /** Tells at once what has just changed, whatever a round that runs is waiting for; then looks. Never throws. */
+    /**
+     * Stores this process's metrics immediately, even if an evaluation is running, then evaluates again.
+     * Never throws.
+     */
     look: async (): Promise<void> => {
-      // What can't be written down now is told by the next round.
+      // If the reading cannot be saved now, the next evaluation reports the metrics.
       await read(clock())
         .then((reading) => saveReading(db, reading))
         .catch(() => {});
       await running;
-      // Another round would take back the lease that `close` gives to the others.
+      // After `close`, another evaluation would reacquire the released lease.
       if (!isClosed) await round();
     },
     close: async (): Promise<void> => {

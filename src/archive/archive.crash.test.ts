@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { crashSeed, failpoints, killedRun } from '../../test/crash/archive-crash.ts';
 
 describe('killed at any named point, with failing calls and orders that change meanwhile', () => {
-  // Each has a database and a lake of its own, and mostly waits for disks: five at a time.
+  // Each test has its own database and lake and mostly waits for disk I/O, so five run concurrently.
   it.concurrent.each(Array.from({ length: 1_000 }, (_, seed) => seed))(
     'seed %i: never in neither place, never twice, never without a receipt, never when changed',
     (seed) => crashSeed(seed),

@@ -24,7 +24,7 @@ let failing = 0;
 
 beforeAll(async () => {
   database = await testDatabase();
-  // Every seventh request is answered 503, and each thirteenth done without an answer.
+  // Every 7th request gets a 503, and every 13th is executed but its response is lost.
   s3 = await startPlainS3({
     fault: ({ count }) =>
       failing === 0 ? undefined : count % 7 === 0 ? 503 : count % 13 === 0 ? 'lost' : undefined,

@@ -14,11 +14,17 @@ export {
 } from './table/lookup-index.ts';
 export { archivedOrdersDefinition, archivedOrdersTable, folderPrefixOf } from './table/schema.ts';
 
-/** Erases a person from the archive. Loaded when it is called: it brings DynamoDB and the engine with it. */
+/**
+ * Erases a person from the archive. The module is loaded on demand, because it imports the DynamoDB client
+ * and the SQL engine.
+ */
 export const eraseArchived = async (
   ...args: Parameters<typeof import('./commands/erasure.ts').eraseArchived>
 ): Promise<Erased | null> => (await import('./commands/erasure.ts')).eraseArchived(...args);
 
-/** The archive's part of a reconciliation after a restore, loaded on demand for the same reason. */
+/**
+ * Loads the archive's reconciliation after a database restore. It is loaded on demand because of its heavy
+ * imports.
+ */
 export const loadArchiveReconciliation = (): Promise<typeof import('./reconcile/reconcile.ts')> =>
   import('./reconcile/reconcile.ts');

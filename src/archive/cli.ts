@@ -5,7 +5,7 @@ import { integerOption, nonNegativeOption, positiveOption } from '../platform/cl
 import { parseConfig } from '../platform/config.ts';
 import type { ArchivePorts } from './commands/erasure.ts';
 
-// The work is loaded only when a command is called.
+// Command implementations are imported on demand.
 const load = () => import('./commands/run.ts');
 const admin = () => import('./commands/admin.ts');
 const erasure = () => import('./commands/erasure.ts');
@@ -26,7 +26,7 @@ const addAdopt = (archive: Command, context: CliContext): void => {
     );
 };
 
-/** `lastro archive` */
+/** Registers the `lastro archive` commands. */
 export const registerWith =
   (ports: ArchivePorts): RegisterCommands =>
   (program, given) => {

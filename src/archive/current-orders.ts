@@ -21,9 +21,9 @@ type CurrentOrdersFilter = {
 const segments = 4;
 
 /**
- * The orders of the operational store, read consistently: one by its id, else the whole table (the index by area may be
- * a moment behind, and an order that it lacks would be missing).
- * @throws InvalidItemError for an order of these areas that the columns cannot hold: it could not be shown
+ * Reads orders from DynamoDB with strong consistency: one by id, or else by a full scan. The area index is
+ * not used, because it is eventually consistent and could miss an order.
+ * @throws InvalidItemError for a selected order that cannot be represented in the archive's columns
  */
 async function* readCurrentOrders(
   table: OrdersTable,
@@ -64,7 +64,7 @@ export type CurrentOrdersReader = {
   readonly close: () => void;
 };
 
-/** Reads the table that the settings name. DynamoDB's client is loaded only here. */
+/** Opens a reader of the configured orders table. The DynamoDB client is imported on demand. */
 export const openCurrentOrders = async (config: Config): Promise<CurrentOrdersReader> => {
   const { openConfiguredOrders } = await import('./dependencies.ts');
   const { table, close } = await openConfiguredOrders(config);

@@ -13,7 +13,7 @@ import { parseAge } from './eligibility.ts';
 import { areaAges } from './journal/area-rules.ts';
 import { defaultLimits } from './run/run.ts';
 
-/** The table of orders that the settings name, called at the pace that they allow. */
+/** Opens the configured orders table, with retries and the configured rate limits. */
 export const openConfiguredOrders = async (
   config: Config,
   { signal, notice }: { signal?: AbortSignal; notice?: (message: string) => void } = {},
@@ -40,10 +40,10 @@ export const dynamoDbOptions = (config: Config): DynamoDbOptions => {
 const isLoopback = (endpoint: string): boolean =>
   ['127.0.0.1', 'localhost', '[::1]'].includes(new URL(endpoint).hostname);
 
-/** A stand-in on this machine checks none, and the SDK sends nothing without. */
+/** Dummy credentials. A local emulator does not check them, but the SDK requires some. */
 const standInCredentials = { accessKeyId: 'local', secretAccessKey: 'local' };
 
-/** What the commands of the archive work with, from the settings. */
+/** Opens the dependencies of the archive commands from the settings. */
 export const openArchive = async (context: CliContext) => {
   const { signal, stderr } = context;
   const config = context.config();

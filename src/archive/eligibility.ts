@@ -2,13 +2,13 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import { type Item, textOf } from './dynamodb/item.ts';
 import { instantOf } from './table/row-codec.ts';
 
-/** Orders in these are done with; all others are never archived, however old. */
+/** The final order statuses. Orders in any other status are never archived, however old. */
 export const finalStatuses: ReadonlySet<string> = new Set(['concluida', 'cancelada', 'expirada', 'recusada']);
 
 /** An age in calendar months or days. */
 export type Age = { readonly count: number; readonly unit: 'month' | 'day' };
 
-/** Reads `6mo`, `1y`, `90d`. @throws ExpectedError */
+/** Parses an age such as `6mo`, `1y` or `90d`. @throws ExpectedError */
 export const parseAge = (text: string): Age => {
   const found = /^([1-9]\d{0,4})(d|mo|y)$/.exec(text);
   if (!found)
@@ -18,20 +18,23 @@ export const parseAge = (text: string): Age => {
   return { count: found[2] === 'y' ? count * 12 : count, unit: 'month' };
 };
 
-/** The same time of day so many months later, or before. A day that the month lacks becomes its last: 31 August less 6 is 28 February. */
+/**
+ * Adds or subtracts calendar months, keeping the time of day. The day is clamped to the month's end: 31
+ * August minus 6 months is 28 February.
+ */
 export const addMonths = (at: Date, months: number): Date => {
   const result = new Date(at);
   result.setUTCMonth(result.getUTCMonth() + months);
-  // Beyond the month's last day JavaScript counts on into the next one: back to the last.
+  // JavaScript overflows into the next month, so step back to the last day of the intended one.
   if (result.getUTCDate() !== at.getUTCDate()) result.setUTCDate(0);
   return result;
 };
 
-/** The instant that lies an age before another. */
+/** Subtracts an age from a date. */
 export const before = (at: Date, { count, unit }: Age): Date =>
   unit === 'month' ? addMonths(at, -count) : new Date(at.getTime() - count * 86_400_000);
 
-/** Orders in these are still worked on. */
+/** The statuses of orders that are still in progress. */
 const openStatuses: ReadonlySet<string> = new Set(['rascunho', 'em_assinatura', 'pendente']);
 
 export const isKnownStatus = (status: string): boolean =>
@@ -57,16 +60,16 @@ export const eligibilityOf = (item: Item, cutoff: Date): Eligibility => {
 export const isCandidate = (item: Item, cutoff: Date): boolean =>
   !['open', 'young'].includes(eligibilityOf(item, cutoff));
 
-/** First instant of the month (UTC) that an instant lies in, and of the next. */
+/** Returns the start of the date's UTC month and the start of the next month. */
 export const monthOf = (at: Date): { from: Date; to: Date } => ({
   from: new Date(Date.UTC(at.getUTCFullYear(), at.getUTCMonth(), 1)),
   to: new Date(Date.UTC(at.getUTCFullYear(), at.getUTCMonth() + 1, 1)),
 });
 
-/** `2025-03` */
+/** Formats a month as `2025-03`. */
 export const monthText = (month: Date): string => month.toISOString().slice(0, 7);
 
-/** Reads `2025-03`. @throws ExpectedError */
+/** Parses a month such as `2025-03`. @throws ExpectedError */
 export const parseMonth = (text: string): Date => {
   if (!/^\d{4}-(?:0[1-9]|1[0-2])$/.test(text)) {
     throw new ExpectedError(`expected a month such as 2025-03, found ${JSON.stringify(text)}`);

@@ -24,7 +24,7 @@ const outcomes = async (): Promise<Record<string, string>> => {
   return Object.fromEntries(rows.map((row) => [row.ordem_id, row.outcome]));
 };
 
-/** The table, with something done just before the archive removes an order. */
+/** Wraps the table so that `before` runs just before each deletion. */
 const meddling = (before: (id: string) => void): OrdersTable => ({
   ...table,
   remove: async (id, condition) => {
@@ -39,7 +39,7 @@ const without = (item: Item, name: string): Item =>
 describe('an order that', () => {
   it('others change, delete or make anew while it is archived stays as it then is, and is archived again', async () => {
     const old = (id: string): Item => without(order(id), 'versao');
-    /** What each is when the archive comes to remove it; null: nothing. */
+    /** The state of each order just before the archive deletes it; null means already deleted. */
     const meanwhile: Record<string, Item | null> = {
       changed: order('changed', { versao: { N: '4' }, metadados: { M: { canal: { S: 'app' } } } }),
       'changed by an old service': { ...old('changed by an old service'), regras: { L: [{ S: 'nova' }] } },
@@ -68,7 +68,7 @@ describe('an order that', () => {
     expect((await archive.run()).counts).toMatchObject({ archived: 4, removed: 4 });
     const versions = (await archive.rows()).filter(({ ordem_id: id }) => id === 'changed');
     expect(versions.map(({ versao }) => versao).sort()).toEqual([3n, 4n]);
-    // One that is made again exactly as it was is only removed again.
+    // An order that is recreated with identical content is deleted again without a new row.
     table.set(order('untouched'));
     expect((await archive.run()).counts).toMatchObject({ archived: 0, again: 1, removed: 1 });
     expect(await archive.rows()).toHaveLength(10);
@@ -168,7 +168,7 @@ describe('a run', () => {
     expect((await archive.rows()).map((row) => row.ordem_id)).toEqual(['other']);
     const { rows } = await database.pool.query("SELECT detail FROM archive_batches WHERE state = 'rejected'");
     expect(rows[0]?.detail.differences).toMatchObject([{ orderId: 'o2' }]);
-    // The next run does it anew.
+    // The next run archives the batch again.
     expect((await archive.run()).counts).toMatchObject({ archived: 4, removed: 4 });
   });
 

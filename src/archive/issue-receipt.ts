@@ -10,9 +10,9 @@ import { batchFiles } from './run/verify.ts';
 import { archivedOrdersTable } from './table/schema.ts';
 
 /**
- * The receipt of an order's newest archived version (or of the one with `hash`): anyone can check it with the public
- * keys alone.
- * @throws ExpectedError no proven version of the order is in the archive
+ * Builds the receipt of an order's newest archived version, or of the version with `hash`. The public keys
+ * are enough to verify it.
+ * @throws ExpectedError if the archive has no verified version of the order
  */
 export const makeReceipt = async (
   { db, lake }: { db: Db; lake: Lake },
@@ -24,7 +24,7 @@ export const makeReceipt = async (
   if (!version || !batch?.statement) throw new ExpectedError(missing, 1);
   const receipts = await receiptsOf(db, batch.batchId);
   const { position } = version;
-  // Erased since it was looked up.
+  // The order was erased after the lookup above.
   if (receipts.ids[position] !== orderId) throw new ExpectedError(missing, 1);
   const path = merkleProof(receipts.leaves, position);
   return {
@@ -42,7 +42,7 @@ export const makeReceipt = async (
       path: path.map((each) => each.toString('hex')),
     },
     statement: batch.statement,
-    // Where the row lies now. Not signed: compaction moves it.
+    // The row's current location. It is not signed, because compaction moves rows.
     locator: {
       table: archivedOrdersTable,
       areaId: batch.areaId,

@@ -11,9 +11,9 @@ import {
   workOnRuns,
 } from '../platform/jobs/run-kinds.ts';
 
-/** What the command line of a run says. */
+/** The command-line options of an archive run. */
 const archiveInput = z.strictObject({
-  /** In DynamoDB. */
+  /** Name of the DynamoDB table. */
   table: z.string(),
   area: z.string().optional(),
   olderThan: z.string().optional(),
@@ -38,7 +38,7 @@ export const archiveQueues = [runQueue(archiveRun)];
 /** 03:00 UTC is midnight in Brasília. */
 const crons = { daily: '0 3 * * *', weekly: '0 3 * * 0' } as const;
 
-/** Runs the archive until the job system is closed, at the times that the settings name and at no others. */
+/** Starts the archive's worker, schedules runs according to the settings, and removes outdated schedules. */
 export const workOnArchive = async (
   deps: RunWorkDeps & { readonly config: Pick<Config, 'ARCHIVE_SCHEDULE' | 'LASTRO_ORDERS_TABLE'> },
 ): Promise<void> => {

@@ -96,7 +96,7 @@ it.each([true, false])('counts and names statuses that nobody knows (index: %s)'
 it('archives and restores on in a table that was restored under another name', async () => {
   for (const id of ['o1', 'o2', 'o3']) table.set(order(id));
   const copy = memoryOrders([...table.items.values()]);
-  // Of the old table one order is removed; two wait for it still.
+  // In the old table, one order is deleted and two still await deletion.
   await archive.run({ removeDelayMs: 3_600_000 });
   await database.pool.query(`UPDATE archive_receipts SET outcome = 'removed' WHERE ordem_id = 'o1'`);
   await database.pool.query('UPDATE archive_batches SET remove_after = clock_timestamp()');

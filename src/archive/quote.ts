@@ -1,18 +1,18 @@
-// Orders have the same few hundred names again and again, and most texts need no escape: a look is quicker than a
-// serializer.
+// Orders reuse the same few hundred attribute names, and most strings need no escaping, so a cache and a
+// regex test are faster than JSON.stringify.
 
 const names = new Map<string, Member>();
 const maxNames = 10_000;
 
 const plain = /^[ !#-[\]-~]*$/;
 
-/** Whether a text is written as JSON by quotes alone. */
+/** Whether a string needs no escaping in JSON. */
 export const isPlainText = (text: string): boolean => plain.test(text);
 
-/** A text as JSON. */
+/** Encodes a string as JSON. */
 export const quoteText = (text: string): string => (plain.test(text) ? `"${text}"` : JSON.stringify(text));
 
-/** How a member of a JSON object begins, as the first one and behind another: `"name":` and `,"name":`. */
+/** The prefixes of a JSON object member: `"name":` for the first member and `,"name":` for later ones. */
 export type Member = { readonly first: string; readonly next: string };
 
 export const memberOf = (name: string): Member => {

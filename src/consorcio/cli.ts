@@ -12,7 +12,7 @@ Examples:
   lastro consorcio compare --old 'sqlserver://user:password@host/consorcio'
 Exit codes: 0 success, 1 not found or results differ, 2 invalid usage.`;
 
-/** `lastro consorcio …` */
+/** Registers the `lastro consorcio` commands. */
 export const register: RegisterCommands = (program, context) => {
   const consorcio = program
     .command('consorcio')

@@ -3,24 +3,24 @@ import { yearlyChange } from './plans.ts';
 import { quotaView } from './quota.ts';
 import { simulate } from './simulate.ts';
 
-/** An answer that two bases give differently, as JSON; null where one has none. */
+/** A query whose JSON results differ between two databases. A side is null if it has no result. */
 export type Difference = {
   readonly question: string;
   readonly old: string | null;
   readonly new: string | null;
 };
 
-/** How much was asked, and what differs. */
+/** The number of simulations and quotas compared, and the differences found. */
 export type Comparison = {
   readonly simulations: number;
   readonly quotas: number;
   readonly differences: readonly Difference[];
 };
 
-/** What the applications would show, by what was asked. */
+/** Results as JSON, keyed by a description of the query. */
 type Answers = ReadonlyMap<string, string>;
 
-/** Of every plan, also those of groups that are full or ended. */
+/** Simulates every plan, including those of full or ended groups. */
 const simulationsOf = async (base: ConsorcioDatabase): Promise<Answers> => {
   const [plans, months] = [await base.plans(), await base.indexMonths()];
   return new Map(
@@ -48,7 +48,7 @@ const quotasOf = async (
 
 const countOf = (keys: readonly QuotaKey[]): Answers => new Map([['number of quotas', String(keys.length)]]);
 
-/** At most so many of them, evenly spread. */
+/** Returns an evenly spaced sample of at most `limit` keys. */
 const spread = (keys: readonly QuotaKey[], most: number): QuotaKey[] => {
   const step = Math.max(1, Math.ceil(keys.length / most));
   return keys.filter((_, at) => at % step === 0);

@@ -15,7 +15,7 @@ let database: TestDatabase;
 let base: OpenedDatabase;
 let app: App;
 
-/** Here a token is the list of its scopes, then the clients that it speaks for. */
+/** Parses a test token: a scope, followed by the clients that it represents. */
 const principal = (authorization = '') => {
   const [, scope = '', ...clients] = authorization.split(' ');
   return {
@@ -43,7 +43,8 @@ beforeAll(async () => {
   database = await testDatabase();
   const source = await startConsorcioSource({ url: database.url, parcelas: minInstalments, seed: 1 });
   await source.close();
-  // The stand-in keeps the old base in PostgreSQL, where only this name tells it from a new one.
+  // The stand-in keeps the legacy database in PostgreSQL, where only the schema name differs from a migrated
+  // one.
   await database.pool.query('ALTER SCHEMA dbo RENAME TO consorcio');
   base = openDatabase(database.url);
   app = await openApp(base);

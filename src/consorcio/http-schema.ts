@@ -4,7 +4,10 @@ import { type Plan, plansFor } from './plans.ts';
 import { type Quota, quotaView } from './quota.ts';
 import { planView, simulate } from './simulate.ts';
 
-/** What the routes of the consórcio take and answer. Fields have the domain's names, which contracts and salespeople use. */
+/**
+ * Request and response schemas of the consórcio routes. Field names are the Portuguese terms that contracts
+ * and salespeople use.
+ */
 const reais = z.string().describe('Reais with two decimals: `585.00`.');
 const percent = z.string().describe('Percentage with four decimals: `1.9500`.');
 const day = z.iso.date();

@@ -38,7 +38,7 @@ describe('instalments', () => {
         const debt = newDebt(contract);
         const priceIn = (month: number) => yearly[Math.floor((month - 1) / 12)] ?? 1n;
         const all = [...instalmentsOf(debt, contract, priceIn)];
-        // Half a cent of each part is what the last rounding may leave.
+        // The final rounding can leave half a cent in each component.
         expect(costOf(debtAfter(debt.owed, all), priceIn(contract.prazo))).toBeLessThanOrEqual(2n);
         const parts = all.flatMap(({ fundoComum, taxaAdministracao, fundoReserva, seguro }) => [
           fundoComum,
@@ -117,7 +117,7 @@ describe('a bid', () => {
           const left = after ? [...instalmentsOf(after, uninsured, () => price)] : [];
           expect(left.length).toBeLessThanOrEqual(contract.prazo - paid.length);
           const rest = left.reduce((sum, { total }) => sum + total, 0n) - (owed > bid ? owed - bid : 0n);
-          // Each of the three parts may end on a fraction of a cent of its own.
+          // Each of the three components is rounded separately.
           expect(rest >= -1n && rest <= 1n).toBe(true);
         },
       ),

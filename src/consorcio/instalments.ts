@@ -1,8 +1,8 @@
 import { dividedRound } from '../shared/decimal.ts';
 
 /**
- * What a member owes or pays, by what it is for. The law has every duty in money kept as a share of the price of the good
- * (Lei 11.795/2008, art. 27, §1), so that it moves with the price.
+ * The components of a debt or payment. By law, obligations are expressed as a share of the asset's price (Lei
+ * 11.795/2008, art. 27, §1), so they follow that price.
  */
 export type Parts = {
   readonly fundoComum: bigint;
@@ -15,32 +15,35 @@ const partNames = ['fundoComum', 'taxaAdministracao', 'fundoReserva'] as const;
 /** 100% of the price, as a share. The scale is so fine that truncation in divisions never amounts to a cent. */
 export const fullShare = 10n ** 30n;
 
-/** The share that a percentage is, given in ten-thousandths of a percent: 15 % is `150_000n`. */
+/** Converts a percentage, in ten-thousandths of a percent, to a share: 15 % is `150_000n`. */
 const shareOf = (percentage: bigint): bigint => (fullShare * percentage) / 1_000_000n;
 
-/** Back, rounded. */
+/** Converts a share to ten-thousandths of a percent, rounded. */
 export const percentageOf = (share: bigint): bigint => dividedRound(share * 1_000_000n, fullShare);
 
-/** What a contract says of the instalments. Percentages of the price in ten-thousandths, `seguroMensal` in millionths. */
+/**
+ * A contract's instalment terms. Rates are in ten-thousandths of a percent of the price; `seguroMensal` is in
+ * millionths of a percent.
+ */
 export type Terms = {
-  /** Months in which the member pays. */
+  /** Number of monthly instalments. */
   readonly prazo: number;
   readonly taxaAdministracao: bigint;
   readonly fundoReserva: bigint;
   readonly seguroMensal: bigint;
-  /** What the insurance is of: what is still owed, or the whole credit. */
+  /** The basis of the insurance premium: the outstanding balance or the whole credit. */
   readonly seguroSobre: 'saldo' | 'credito';
 };
 
-/** Shares of the price that are owed, and how they are paid: `regular` in so many equal parts, until nothing is left. */
+/** A debt in shares of the price. A regular instalment is `regular.of` divided by `regular.months`. */
 export type Debt = {
   readonly owed: Parts;
   readonly regular: { readonly of: Parts; readonly months: number };
-  /** Instalments in all. The last one takes what rounding left over. */
+  /** Total number of instalments. The last one absorbs the rounding remainder. */
   readonly months: number;
 };
 
-/** One instalment, in cents. `number` counts from 1; `price` is the one that it is a share of. */
+/** One instalment, in cents. `number` starts at 1, and `price` is the asset's price in that month. */
 export type Instalment = Parts & {
   readonly number: number;
   readonly price: bigint;
@@ -58,7 +61,7 @@ const eachPart = (make: (part: (typeof partNames)[number]) => bigint): Parts => 
 
 export const minOf = (one: bigint, other: bigint): bigint => (one < other ? one : other);
 
-/** What a new member owes, in equal instalments. */
+/** Returns a new member's debt, payable in equal instalments. */
 export const newDebt = ({
   prazo,
   taxaAdministracao,
@@ -72,15 +75,15 @@ export const newDebt = ({
   return { owed, regular: { of: owed, months: prazo }, months: prazo };
 };
 
-/** What is left after a payment, which weighs as much as it was of the price on its day. */
+/** Subtracts a payment from a debt, as a share of the price on the day of payment. */
 const less = (owed: Parts, paid: Parts, price: bigint): Parts =>
-  // The division cuts off, so what is left errs upwards, and an exact half of a cent is rounded as one.
+  // The division truncates, so the remainder errs upwards, and an exact half cent is still rounded up.
   eachPart((part) => owed[part] - minOf((paid[part] * fullShare) / price, owed[part]));
 
 /**
- * The instalments of a debt, one after the other, at the price in cents of each month. Every part is rounded to the cent by
- * itself, because it is printed and booked by itself; the last instalment takes what that left over, so at one price a
- * part adds up to its share of the price to the cent. No part is ever negative.
+ * Yields a debt's instalments at each month's price, in cents. Each component is rounded separately, because
+ * it is printed and booked separately. The last instalment absorbs the remainder, so at a constant price each
+ * component adds up to its share to the cent. No component is ever negative.
  */
 export function* instalmentsOf(
   { owed, regular, months }: Debt,
@@ -106,14 +109,14 @@ export function* instalmentsOf(
 export const debtAfter = (owed: Parts, paid: readonly Instalment[]): Parts =>
   paid.reduce((left, instalment) => less(left, instalment, instalment.price), owed);
 
-/** Shares as money, in cents. */
+/** Converts shares to cents at a given price. */
 export const costOf = (shares: Parts, price: bigint): bigint =>
   dividedRound(sumOf(shares) * price, fullShare);
 
 /**
- * A debt after a winning bid, which pays instalments to come (Resolução BCB 285/2023, art. 12). The contract says which:
- * the `last` ones, so that it ends earlier, or a piece of `each`, so that all become smaller.
- * `bid` and `price` in cents, of the day of the assembly. Undefined: nothing is owed any more.
+ * Returns the debt after a winning bid, which prepays future instalments (Resolução BCB 285/2023, art. 12).
+ * The contract decides whether it pays the `last` ones, shortening the term, or reduces `each`. `bid` and
+ * `price` are in cents on the day of the assembly. Returns undefined if the debt is paid off.
  */
 export const afterBid = (
   debt: Debt,
@@ -133,7 +136,8 @@ export const afterBid = (
   const remaining = debt.months - paid.length;
   if (pays === 'each') return { owed, regular: { of: owed, months: remaining }, months: remaining };
   const { of, months } = debt.regular;
-  // Less than a hundredth of an instalment is no further one, but what rounding left: the last one takes it.
+  // A remainder below 1 % of an instalment is rounding, and goes into the last instalment rather than a new
+  // one.
   const hundredths = Number((sumOf(owed) * BigInt(months) * 100n) / sumOf(of));
   const needed = Math.max(1, Math.ceil(hundredths / 100 - 0.01));
   return { owed, regular: debt.regular, months: Math.min(remaining, needed) };

@@ -6,11 +6,11 @@ export type Plan = Terms & {
   readonly grupo: string;
   readonly segmento: string;
   readonly bem: string;
-  /** Today's price of the good, in cents. */
+  /** Current price of the asset, in cents. */
   readonly credito: bigint;
-  /** Assemblies that were held. Who enters now pays in the months that are left (`prazo`). */
+  /** Number of assemblies already held. A new member pays over the remaining months (`prazo`). */
   readonly realizadas: number;
-  /** Quotas that nobody holds. */
+  /** Number of available quotas. */
   readonly vagas: number;
   /** Index that the price follows. */
   readonly indice: string;
@@ -22,22 +22,22 @@ export type PlanCriteria = {
   readonly segmento?: string | undefined;
   readonly credito?: bigint | undefined;
   readonly parcela?: bigint | undefined;
-  /** Most months. */
+  /** Maximum term in months. */
   readonly prazo?: number | undefined;
 };
 
-/** `Imóvel` is `IMOVEL`, as in the old base (collation `CI_AI`). */
+/** Folds case and accents like the legacy database's `CI_AI` collation, so that `Imóvel` equals `IMOVEL`. */
 const plain = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().trim();
 
-/** In cents, with the insurance. */
+/** Returns a plan's first instalment in cents, including insurance. */
 const firstInstalment = (plan: Plan): bigint => {
   const { value } = instalmentsOf(newDebt(plan), plan, () => plan.credito).next();
   return value?.total ?? 0n;
 };
 
 /**
- * The plans that fulfil a wish, best first. A credit: what buys it, the smallest first. An instalment: what costs no
- * more, the largest credit first. Full and ended groups sell nothing.
+ * Returns the matching plans, best first: for a credit, those that cover it, smallest first; for an
+ * instalment, those that cost no more, largest credit first. Full and ended groups are excluded.
  */
 export const plansFor = (
   plans: readonly Plan[],
@@ -62,10 +62,16 @@ export const plansFor = (
         (one.plan.grupo < other.plan.grupo ? -1 : 1),
     );
 
-/** A month's change of an index: `0.004100` is `4100n`. `mes` as `2026-01`. */
+/**
+ * An index's change in one month. `variacao` is in millionths (`0.004100` is `4100n`), and `mes` is like
+ * `2026-01`.
+ */
 export type IndexMonth = { readonly indice: string; readonly mes: string; readonly variacao: bigint };
 
-/** Change of an index over its last twelve known months, in ten-thousandths of a percent; 0 where it has fewer. */
+/**
+ * Returns an index's change over its last twelve known months, in ten-thousandths of a percent, or 0 if it
+ * has fewer.
+ */
 export const yearlyChange = (months: readonly IndexMonth[], indice: string): bigint => {
   const last = months
     .filter((month) => month.indice === indice)

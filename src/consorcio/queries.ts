@@ -4,7 +4,7 @@ import { type PlanCriteria, plansFor, yearlyChange } from './plans.ts';
 import { quotaView } from './quota.ts';
 import { type Bid, planView, simulate } from './simulate.ts';
 
-/** What the applications ask of the consórcio, answered from the base. The same questions compare an old base with a new one. */
+/** Lists the plans that match the criteria, best first, in the API's format. */
 
 export const listPlans = async (
   base: ConsorcioDatabase,
@@ -21,8 +21,8 @@ type SimulationRequest = PlanCriteria & {
 };
 
 /**
- * Simulates the plan that fits best.
- * @throws Problem `not-found` where nothing is sold that fits; `validation-failed` for a bid after the last instalment
+ * Simulates the best-matching plan.
+ * @throws Problem `not-found` if no plan matches; `validation-failed` for a bid in or after the last month
  */
 export const simulateFor = async (
   base: ConsorcioDatabase,
@@ -49,7 +49,8 @@ export const simulateFor = async (
 };
 
 /**
- * A quota as its holder has it. `documents`: those whom the caller speaks for; none: for the bank itself.
+ * Returns a quota's statement. `documents` holds the CPFs or CNPJs that the caller represents; if it is
+ * empty, the caller is the bank and may see any quota.
  * @throws Problem `not-found`
  */
 export const findQuota = async (

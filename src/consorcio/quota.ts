@@ -17,7 +17,7 @@ type BookedInstalment = {
 export type Quota = {
   readonly grupo: string;
   readonly numero: number;
-  /** How many held it before. */
+  /** Number of previous holders. */
   readonly versao: number;
   /** Price on the day of the sale, in cents. */
   readonly credito: bigint;
@@ -31,7 +31,10 @@ export type Quota = {
   readonly parcelas: readonly BookedInstalment[];
 };
 
-/** `João Lima Sá` is `João L. S.`; a company's name is no personal data. */
+/**
+ * Masks a person's name: `João Lima Sá` becomes `João L. S.`. A company's name is not personal data, and is
+ * kept.
+ */
 const maskedName = (nome: string, documento: string): string =>
   documento.length === 14
     ? nome
@@ -44,8 +47,8 @@ const sum = (instalments: readonly BookedInstalment[], part: 'valor' | 'seguro')
   instalments.reduce((total, instalment) => total + instalment[part], 0n);
 
 /**
- * What is paid of a quota and what is owed, in money and as a percentage of the price: that is how the law keeps it (Lei
- * 11.795/2008, art. 27, §1). `today` as `2026-12-18`.
+ * Returns a quota's paid and owed amounts, in reais and, as the law requires, as a percentage of the price
+ * (Lei 11.795/2008, art. 27, §1). `today` is like `2026-12-18`.
  */
 export const quotaView = (quota: Quota, today: string) => {
   const { parcelas, credito, contemplacao, documento } = quota;
@@ -59,7 +62,7 @@ export const quotaView = (quota: Quota, today: string) => {
     (share, instalment) => share + (instalment.valor * fullShare) / priceOf(instalment),
     0n,
   );
-  // Where nothing is open, what rounding left is not owed.
+  // If no instalment is open, any rounding remainder counts as paid.
   const paidPercent = open.length === 0 ? all : percentageOf(paidShare);
   const newest = open.at(-1) ?? parcelas.at(-1);
   return {

@@ -11,11 +11,13 @@ import {
 } from './instalments.ts';
 import type { Plan } from './plans.ts';
 
-/** A bid, in ten-thousandths of a percent of the credit: own money, and what is taken from the credit itself. */
+/**
+ * A bid, in ten-thousandths of a percent of the credit: from own funds, and deducted from the credit itself.
+ */
 export type Bid = {
   readonly recursosProprios: bigint;
   readonly embutido: bigint;
-  /** The month whose assembly it wins; its instalment is paid then. */
+  /** The month of the assembly at which the bid wins. That month's instalment is paid as usual. */
   readonly mes: number;
 };
 
@@ -33,7 +35,7 @@ const instalmentView = ({ fundoComum, taxaAdministracao, fundoReserva, seguro, t
   total: reais(total),
 });
 
-/** A plan as a list shows it, with its first instalment in cents. */
+/** Formats a plan for the plan list. `parcela` is its first instalment in cents. */
 export const planView = ({ plan, parcela }: { plan: Plan; parcela: bigint }) => ({
   grupo: plan.grupo,
   segmento: plan.segmento,
@@ -62,7 +64,7 @@ const payoffView = (plan: Plan, debt: Debt | undefined, remaining: number) => {
 const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...bid }: Bid) => {
   const [paid, price] = [all.slice(0, mes), plan.credito];
   const amount = (percentage: bigint): bigint => dividedRound(percentage * price, 1_000_000n);
-  // Nobody pays more than is owed, and own money is spared first.
+  // The bid is capped at the balance, and own funds are reduced first.
   const owed = costOf(debtAfter(debt.owed, paid), price);
   const embutido = minOf(amount(bid.embutido), owed);
   const proprio = minOf(amount(bid.recursosProprios), owed - embutido);
@@ -102,8 +104,8 @@ const adjustmentView = (plan: Plan, debt: Debt, anual: bigint) => {
 };
 
 /**
- * What a plan costs a new member. All amounts are at today's price, but for `reajuste`, which shows what becomes of them
- * where the index goes on as in its last twelve months (`anual`, ten-thousandths of a percent).
+ * Simulates a plan's cost for a new member. Amounts are at the current price, except in `reajuste`, which
+ * projects them with the yearly change `anual` (in ten-thousandths of a percent).
  */
 export const simulate = (plan: Plan, { anual, lance }: { anual: bigint; lance?: Bid | undefined }) => {
   const debt = newDebt(plan);

@@ -20,7 +20,10 @@ const querystring = z.strictObject({
   areaId: z.string().max(64).optional().describe('Default: all areas that the token allows.'),
 });
 
-/** The figures of dashboards. They are read from sums by day, so that a year of orders takes no longer than a week. */
+/**
+ * HTTP routes for dashboard figures. They read daily totals, so their speed does not depend on the number of
+ * orders.
+ */
 export const insightRoutes =
   ({ db, clock }: InsightRoutesDeps): Routes =>
   (app) => {

@@ -8,7 +8,10 @@ import type { Metrics } from '../platform/metrics.ts';
 import { type GaugeDeps, queriedGauge } from '../platform/postgres/queried-gauge.ts';
 import { type ExportDeskDeps, exportDeskChanges, hasPendingChanges } from './export/export-desk.ts';
 
-/** Brings the desk's tables to the lake for the length of a minute. The next one takes up what this one could not do. */
+/**
+ * Each job exports the desk's tables to the lake for about a minute. It is not retried, since the next job
+ * continues its work.
+ */
 const exportQueue: Queue<object> = {
   name: 'lake-export',
   retryLimit: 0,
@@ -19,7 +22,10 @@ const exportQueue: Queue<object> = {
 
 export const insightQueues: readonly Queue<object>[] = [exportQueue];
 
-/** How long one job goes on looking, and how often: a job each few seconds would only fill the queue. */
+/**
+ * How long one job polls for changes, and at what interval. A separate job every few seconds would only fill
+ * the queue.
+ */
 const lookForMs = 50_000;
 const pollIntervalMs = 10_000;
 
@@ -32,7 +38,10 @@ export type InsightWorkDeps = {
   readonly workFolder: () => Promise<string>;
 };
 
-/** Keeps the lake's copy of the desk's tables fresh. `stop` ends it between two commits; `close` lets go of the lake. */
+/**
+ * Keeps the lake's copy of the desk's tables up to date. `stop` ends the export between two commits, and
+ * `close` closes the lake.
+ */
 export const workOnInsights = async ({
   jobs,
   db,
@@ -82,7 +91,7 @@ const follow = async (deps: ExportDeskDeps, log: Log): Promise<void> => {
     if (changes) log.info({ changes }, 'order changes exported to the lake');
   } catch (error) {
     if (deps.signal.aborted) return;
-    // Compaction wrote the same files again: in ten seconds there are the new ones.
+    // A conflict means that compaction rewrote the same files. The next poll retries on the new ones.
     if (!(error instanceof TableConflictError)) throw error;
   }
 };

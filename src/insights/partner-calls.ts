@@ -10,10 +10,10 @@ type Counted = { consultas: number; duracao_ms: number; custo: number | null };
 const storeEveryMs = 5_000;
 
 /**
- * Counts calls to partners by day, flow, area, outcome and duration, and adds them to the database every few seconds: a
- * row for each call would be as much writing as the orders themselves. A process that is killed loses the count of its
- * last five seconds.
- * @param prices reais a call, by partner
+ * Counts partner calls by day, flow, area, outcome and duration, and flushes the counts to the database every
+ * five seconds. A row per call would double the writes of the orders. A killed process loses its unflushed
+ * counts.
+ * @param prices price per call in reais, by partner
  */
 export const openCallCounter = ({
   db,
@@ -27,7 +27,7 @@ export const openCallCounter = ({
   prices: Readonly<Record<string, number>> | undefined;
 }) => {
   let counted = new Map<string, Counted>();
-  // Looked up as seldom as calls are stored: it takes longer than all else that is done for a call.
+  // The day is refreshed only at each flush, since computing it costs more than the rest of counting a call.
   let today = dayInBrazil(clock());
   const add = (key: string, { consultas, duracao_ms, custo }: Counted): void => {
     const known = counted.get(key);
@@ -68,7 +68,7 @@ export const openCallCounter = ({
       });
       add(key, { consultas: 1, duracao_ms: duration, custo: prices?.[partner] ?? null });
     },
-    /** Stores what was counted since. */
+    /** Stops the timer and flushes the remaining counts. */
     close: async (): Promise<void> => {
       clearInterval(timer);
       await storing;

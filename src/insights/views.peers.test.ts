@@ -84,7 +84,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** Rows in an order of their own. */
+/** Runs a query, and returns its rows as sorted JSON strings. */
 const rows = async (engine: LakeEngine, sql: string, options?: QueryOptions): Promise<string[]> =>
   (await Array.fromAsync(engine.query(sql, options)))
     .flatMap((batch): SqlValue[][] => [...batch.rows])

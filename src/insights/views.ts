@@ -1,11 +1,11 @@
 import type { LakeView } from '../lake/lake.ts';
 
-/** The day of São Paulo, for every engine. */
+/** Portable SQL for the São Paulo date of a timestamp. */
 export const dayOf = (instant: string): string => `CAST(${instant} AT TIME ZONE 'America/Sao_Paulo' AS DATE)`;
 
 /**
- * The questions that are asked most, as SQL that DuckDB, Trino and Athena understand alike. So there are no medians by
- * name, which each of them calls otherwise: they are counted out.
+ * Views for the most common questions, in SQL that works on DuckDB, Trino and Athena. Medians use window
+ * functions, because each engine names its median function differently.
  */
 export const deskViews: readonly LakeView[] = [
   {

@@ -23,8 +23,8 @@ export type BackupDeps = {
 };
 
 /**
- * Takes a base backup, then removes those that are past their time, as a run of its own.
- * @throws LeaseHeldError another one is being taken
+ * Takes a base backup and removes expired ones, as a run.
+ * @throws LeaseHeldError if another backup is in progress
  */
 export const runBackup = ({ pool, store, config, signal, origin }: BackupDeps): Promise<BaseBackup> =>
   runUnderLease(
@@ -70,7 +70,10 @@ export const isCovered = async ({ archive, timeline, from: present }: WalStart):
   return isSegmentStored(archive, current);
 };
 
-/** Whether the newest backup is older than what is kept. Without a newer one no log could ever be removed. */
+/**
+ * Whether the newest backup is older than the retention period. Without a newer backup, no WAL could ever be
+ * removed.
+ */
 export const isBackupDue = async (
   { store, system }: Pick<WalArchive, 'store' | 'system'>,
   keepDays: number,

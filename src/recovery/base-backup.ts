@@ -11,9 +11,12 @@ import { compression } from './wal/archive.ts';
 import { closeWhenIdle } from './wal/idle-timeout.ts';
 import { type Branch, segmentSizeOf } from './wal/segments.ts';
 
-/** Bytes of one object, before compression: S3 takes no object of any size, and one that fails is sent again alone. */
+/**
+ * Uncompressed size of one backup volume. S3 limits the size of objects, and a failed volume can be resent by
+ * itself.
+ */
 const volumeBytes = 1024 ** 3;
-/** Messages of the server that wait to be stored, of 32 KiB or so each. */
+/** Maximum number of buffered server messages, about 32 KiB each. */
 const maxWaiting = 1_000;
 /** The server is silent during the checkpoint that starts a backup. */
 const idleTimeoutMs = 15 * 60_000;
@@ -22,22 +25,22 @@ const describedBackup = z.object({
   id: z.string(),
   system: z.string(),
   timeline: z.int(),
-  /** Major version of the server: no other one can start on its files. */
+  /** The server's major version. Only that version can start on the backup's files. */
   version: z.string(),
-  /** The log is needed from here on. */
+  /** The WAL position from which replay must start. */
   startLsn: z.string(),
-  /** Before it the files are not consistent. */
+  /** The WAL position at which the files become consistent. */
   endLsn: z.string(),
   segmentBytes: z.int(),
   startedAt: z.iso.datetime(),
-  /** By the server's clock. The backup can be restored to any time from here on. */
+  /** End of the backup by the server's clock, and the earliest time that it can restore. */
   finishedAt: z.iso.datetime(),
   volumes: z.int(),
-  /** Of the server's files. */
+  /** Uncompressed size of the server's files. */
   bytes: z.int(),
 });
 
-/** A copy of a server's files, from which the log leads on. */
+/** A copy of a server's files, onto which WAL is replayed. */
 export type BaseBackup = z.output<typeof describedBackup>;
 
 const baseFolder = 'backup/base/';
@@ -50,7 +53,10 @@ const descriptionKey = (backup: Pick<BaseBackup, 'system' | 'id'>): string =>
 
 const homeKey = (backup: Pick<BaseBackup, 'system' | 'id'>): string => `${folderOf(backup)}home.json`;
 
-/** The files of the home that the backup was made with (`home-files.ts`), where the database was embedded. */
+/**
+ * Reads the home files stored with a backup (see `home-files.ts`). Only backups of an embedded database have
+ * them.
+ */
 export const readHome = async (store: Store, backup: BaseBackup): Promise<string | undefined> => {
   try {
     return await readText(store, homeKey(backup));
@@ -89,13 +95,13 @@ export const hasAllVolumes = async (store: Store, backup: BaseBackup): Promise<b
   );
 };
 
-/** Removes a backup: first what says that it is there. */
+/** Removes a backup. Its description goes first, so that a partly removed backup is never listed. */
 export const removeBaseBackup = async (store: Store, backup: BaseBackup): Promise<void> => {
   await store.remove(descriptionKey(backup));
   for await (const { key } of store.list(folderOf(backup))) await store.remove(key);
 };
 
-/** Removes what is left of backups that began before an instant and are not complete: their process was killed. */
+/** Removes the remains of incomplete backups that began before `before`, whose process was killed. */
 export const removeIncomplete = async (
   store: Store,
   { system, complete, before }: { system: string; complete: readonly BaseBackup[]; before: Date },
@@ -111,13 +117,13 @@ type TakeBackup = {
   readonly url: string;
   readonly db: Pick<pg.Pool, 'query'>;
   readonly store: Store;
-  /** See `home-files.ts`; where the database is embedded. */
+  /** The home files of an embedded database; see `home-files.ts`. */
   readonly homeFiles?: string | undefined;
 };
 
 /**
- * Copies the files of a running server to the store, with the log that makes them consistent. The backup is there when
- * its description is, which is written last.
+ * Copies a running server's files to the store, with the WAL that makes them consistent. The description is
+ * written last, and marks the backup as complete.
  * @throws ExpectedError for a server with tablespaces
  */
 export const takeBaseBackup = async (
@@ -137,7 +143,7 @@ export const takeBaseBackup = async (
     const { rows } = await client.query<{ systemid: string }>('IDENTIFY_SYSTEM');
     const of = { system: rows[0]?.systemid ?? '', id: newId('bkp', started.now) };
     const files = filesOf(wire);
-    // The driver answers several results with an array of them, which its types leave out.
+    // For several result sets the driver returns an array, which its types omit.
     const copying = client.query(
       "BASE_BACKUP (LABEL 'lastro', CHECKPOINT 'fast', WAL, MANIFEST 'no')",
     ) as unknown as Promise<{ rows: { recptr?: string; tli?: number }[] }[]>;
@@ -183,8 +189,8 @@ export const takeBaseBackup = async (
 };
 
 /**
- * The server's files, as the tar archive that it sends. Each message begins with what it is: `n` a new archive, with its
- * name and path, `d` data.
+ * Streams the tar archive that the server sends. Each message starts with a type byte: `n` for a new archive,
+ * `d` for data.
  */
 const filesOf = (wire: Wire): Readable => {
   const files = new Readable({
@@ -192,7 +198,8 @@ const filesOf = (wire: Wire): Readable => {
     highWaterMark: maxWaiting,
     read: () => void wire.stream.resume(),
   });
-  // Who reads them is told; nobody may be reading when the connection ends.
+  // Readers still get the error. This listener prevents a crash if the connection ends while nothing is
+  // reading.
   files.on('error', () => {});
   let archives = 0;
   wire.on('copyData', ({ chunk }) => {
@@ -208,7 +215,7 @@ const filesOf = (wire: Wire): Readable => {
   return files;
 };
 
-/** The next part of the files, of about `volumeBytes`. */
+/** Yields the next volume of the archive, about `volumeBytes` long. */
 async function* volumeOf(first: Buffer, files: AsyncIterator<Buffer>): AsyncGenerator<Buffer> {
   yield first;
   for (let bytes = first.length; bytes < volumeBytes; ) {

@@ -5,7 +5,7 @@ import { addRegionCommands } from './commands/region.ts';
 import { addRestoreCommand } from './commands/restore.ts';
 import type { Reconcile } from './contract.ts';
 
-/** `lastro backup`, `restore`, `region` and `drill`. */
+/** Registers `lastro backup`, `restore`, `region` and `drill`. */
 export const registerWith =
   (reconcile: Reconcile): RegisterCommands =>
   (program, context) => {

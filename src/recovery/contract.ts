@@ -18,7 +18,7 @@ export type ReconcileRequest = {
   readonly clock?: () => Date;
 };
 
-/** What every caller needs of a reconciliation's result. */
+/** The part of a reconciliation's result that all callers use. */
 export type Reconciled = {
   /** False while the database is still marked as older than the store. */
   readonly finished: boolean;
@@ -27,7 +27,10 @@ export type Reconciled = {
   readonly problems: readonly string[];
 };
 
-/** Brings a restored database and the object store into agreement. It involves several capabilities, so entry supplies it. */
+/**
+ * Reconciles a restored database with the object store. It spans several capabilities, so `src/entry`
+ * supplies it.
+ */
 export type Reconcile = (
   request: ReconcileRequest,
 ) => Promise<{ readonly result: Reconciled; readonly text: string }>;

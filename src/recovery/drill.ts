@@ -49,7 +49,8 @@ export const drill = async (deps: DrillDeps) => {
   const { now = at, ...server } = rows[0] ?? {};
   const target = { ...server, store: deps.backups };
   await sleep(2);
-  // Acknowledged like an order, so the copy must have it. It is also the later commit that a restore to a time stops at.
+  // This row is acknowledged like an order, so the copy must contain it. It also provides the later commit
+  // that a point-in-time restore needs to stop.
   await recordAudit(pool, { at, by: 'lastro', action: drillAction, resource: run.runId });
   const present = await withCopy(deps, target, async (copy, seconds) => {
     const lostSeconds = await lostSince(copy, run.runId, at);
@@ -62,9 +63,12 @@ export const drill = async (deps: DrillDeps) => {
         1,
       );
     return {
-      /** From the start of the restore until the copy accepts writes. */
+      /** Seconds from the start of the restore until the copy accepts writes. */
       recoverySeconds,
-      /** What a disaster at the drill's start would have lost; 0: nothing that was acknowledged. */
+      /**
+       * Seconds of commits that a disaster at the drill's start would have lost; 0 if no acknowledged commit
+       * is missing.
+       */
       lostSeconds,
       ...(await readEverything(deps, copy, 'the present')),
       auditRecords: audit.records,
@@ -97,7 +101,7 @@ const withCopy = async <Result>(
   return { backup: backup.id, ...(await work(copy, () => Math.round(performance.now() - started) / 1_000)) };
 };
 
-/** The drill takes time, during which the oldest files leave the window. */
+/** Margin after the start of the recovery window, since its oldest files can expire while the drill runs. */
 const windowMarginMs = 6 * 3_600_000;
 
 /** The earliest time that must be restorable, with all WAL since; undefined if that is not before `now`. */
@@ -118,7 +122,10 @@ const windowStart = async (
   return start <= now.getTime() ? new Date(start) : undefined;
 };
 
-/** How much older the copy's last commit is than the drill's own; 0 if the copy has that one. */
+/**
+ * Returns how many seconds the copy's last commit precedes the drill's marker commit; 0 if the copy has the
+ * marker.
+ */
 const lostSince = async (copy: Pool, runId: string, at: Date): Promise<number> => {
   const { rows } = await copy.query<{ there: boolean; last: Date | null }>(
     `SELECT EXISTS (SELECT FROM trilha_auditoria WHERE acao = $1 AND recurso = $2) AS there,

@@ -69,8 +69,10 @@ export const findEarlierDatabase = async (config: Config): Promise<string | unde
 };
 
 /**
- * Refuses to take a lost database for a first start: an empty one would accept orders and know none of the old ones.
- * @param exists asked again at the end, because another process of a new installation may just have created everything
+ * Prevents a lost database from being treated as a first start: an empty one would accept orders without
+ * knowing the old ones.
+ * @param exists checked again at the end, because another process of a new installation may just have created
+ * the database
  * @throws ExpectedError
  */
 export const requireDatabaseOrFirstStart = async (

@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { homeSecret } from '../platform/security/home-secret.ts';
 
-/** What an installation has beside its database, and makes only once: its keys and secrets, and the database's password. */
+/**
+ * The files that an installation creates once, outside its database: keys, secrets and the database password.
+ */
 const homeFiles = z.strictObject({
   password: z.string(),
   secrets: z.record(z.string().regex(/^[\w.-]+$/), z.string()),
@@ -23,8 +25,8 @@ export const readHomeFiles = async (home: string): Promise<string> => {
 };
 
 /**
- * Puts the password beside the restored data, and the secrets into the home, each whole or not at all. Those that are there
- * already stay.
+ * Writes the password beside the restored data, and each secret atomically into the home. Existing secrets
+ * are kept.
  */
 export const writeHomeFiles = async (home: string, postgres: string, text: string): Promise<void> => {
   const { password, secrets } = homeFiles.parse(JSON.parse(text));

@@ -31,10 +31,10 @@ export const drillRun: RunKind<NoInput> = {
 
 export const recoveryQueues = [runQueue(backupRun), runQueue(drillRun)];
 
-/** UTC: 01:30 is half past ten in the evening in Brasília. */
+/** Schedules in UTC; 01:30 is 22:30 in Brasília. */
 const crons = { hourly: '30 * * * *', daily: '30 1 * * *', weekly: '0 4 * * 0' } as const;
 
-/** Takes base backups, and restores them for practice, at the times that the settings name and at no others. */
+/** Starts the workers for base backups and restore drills, and schedules them according to the settings. */
 export const workOnRecovery = async (
   deps: RunWorkDeps & { readonly config: Pick<Config, 'BACKUP_SCHEDULE' | 'DRILL_SCHEDULE'> },
 ): Promise<void> => {

@@ -31,7 +31,7 @@ afterAll(() => opened.disposeAsync());
 
 const lastro = (...args: string[]) => runCommandLine(env, async () => server.db, args);
 
-/** Until commits wait for this receiver: `lastro_wal`, or none. */
+/** Waits until `synchronous_standby_names` has this value: `lastro_wal`, or empty. */
 const untilWaitingFor = (receiver: string): Promise<true> =>
   eventually(`commits that wait for "${receiver}"`, async () => {
     const { rows } = await server.db.query("SELECT current_setting('synchronous_standby_names') AS names");
@@ -60,7 +60,7 @@ describe('a database whose WAL is streamed', () => {
     const watch = await openAlerts();
     expect(await watch.notifiedWithinAMinute()).toContain('ana [Crítico] Ordens novas não têm segunda cópia');
 
-    // As a server does whose receiver is down for too long.
+    // Drop the slot, as a server does if its receiver is down for too long.
     await db.query("SELECT pg_drop_replication_slot('lastro_wal')");
     for (const resource of ['in a segment', 'in the next one']) {
       await db.query('SELECT pg_switch_wal()');

@@ -17,11 +17,11 @@ import { chooseTimeline } from './wal/timelines.ts';
 /** What to restore. */
 export type RestoreTarget = {
   readonly store: Store;
-  /** Default: the end of the stored WAL. */
+  /** The time to restore to. Default: the end of the stored WAL. */
   readonly at?: Date | undefined;
   /** The database's system identifier, if the store has backups of several. */
   readonly system?: string | undefined;
-  /** Default: the newest timeline that had started at the time `at`. */
+  /** The timeline to restore. Default: the newest that had started at the time `at`. */
   readonly timeline?: number | undefined;
 };
 
@@ -35,7 +35,10 @@ export type BackupChain = {
   readonly backups: readonly BaseBackup[];
 };
 
-/** @throws ExpectedError if there is no backup, or the database or the timeline is ambiguous */
+/**
+ * Finds the base backups and WAL for a restore target. @throws ExpectedError if there is no backup, or the
+ * database or the timeline is ambiguous
+ */
 export const findChain = async (target: RestoreTarget): Promise<BackupChain> => {
   const { store } = target;
   const all = await listBaseBackups(store, target.system);

@@ -23,7 +23,10 @@ let root: string;
 let store: Store;
 let server: Server;
 let archive: WalArchive;
-/** After the base backup: one with each of the first two acts, and the unfinished one with the last. */
+/**
+ * The segments after the base backup: one for each of the first two test commits, and a partial one with the
+ * third.
+ */
 let segments: readonly Segment[];
 let between: Date;
 
@@ -61,7 +64,7 @@ const restore = async (request: Partial<RestoreRequest> = {}): Promise<Server> =
   return restored;
 };
 
-/** Stores other bytes for the second segment, until the test ends. */
+/** Replaces the contents of the second segment until the test ends. */
 const replaceSecond = async (change: (bytes: Buffer) => Buffer | Promise<Buffer>): Promise<void> => {
   const second = segments[1] as Segment;
   const bytes = await readSegment(archive, second);
@@ -147,12 +150,12 @@ describe('a rehearsal that shares the backup store', () => {
       .finally(() => {
         isOver = true;
       });
-    // The original's steady load.
+    // Keep the original writing WAL.
     for (; !isOver; await sleep(100)) await server.db.query('SELECT pg_current_xact_id()');
     expect(String(await refusal)).toContain('the original is still writing timeline 1');
     expect((await listWal(archive)).histories.size).toBe(0);
 
-    // The original was idle for long enough.
+    // Once the original has been idle long enough, the rehearsal's timeline is accepted.
     await server.untilCopied();
     const accepted = startReceiver(store, { LASTRO_HOME: rehearsal.home });
     onTestFinished(accepted.stop);

@@ -70,7 +70,8 @@ export const restoreHome = async (request: RestoreRequest, home: string): Promis
   await makeHome(home);
   return makeDatabaseFolder(home, async (aside) => {
     const restored = await restoreData(request, join(aside, 'data'));
-    // The newest has every key that signed anything in the object store, whatever time is restored.
+    // Use the newest backup's home files, whatever time is restored: they have every key that signed anything
+    // in the object store.
     const newest = (await listBaseBackups(request.store, restored.backup.system)).at(-1);
     const files = await readHome(request.store, newest ?? restored.backup);
     if (files === undefined)

@@ -9,7 +9,7 @@ const { store } = openMemoryStore();
 const now = Date.now();
 const day = (number: number): Date => new Date(now - (10 - number) * 86_400_000);
 
-/** A backup of that day, or what a killed process left of one. */
+/** Stores a backup from the given day, or the remains of an incomplete one. */
 const backupOf = async (number: number, isComplete = true): Promise<string> => {
   const backup: BaseBackup = {
     id: newId('bkp', day(number)),

@@ -22,7 +22,10 @@ const keptBackups = (backups: readonly BaseBackup[], since: Date, { histories }:
   return backups.filter((backup) => !older.includes(backup) || needed.includes(backup));
 };
 
-/** Removes the backups of a database, and of its log, that no time since `since` needs. The newest backup always stays. */
+/**
+ * Removes the base backups and WAL that are not needed to restore any time since `since`. The newest backup
+ * is always kept.
+ */
 export const removeExpired = async (
   store: Store,
   system: string,
@@ -34,7 +37,7 @@ export const removeExpired = async (
   const kept = keptBackups(all, since, await listWal({ store, system, segmentBytes }));
   for (const backup of all) if (!kept.includes(backup)) await removeBaseBackup(store, backup);
   await removeIncomplete(store, { system, complete: kept, before: since });
-  // A restore to an earlier time may be followed by backups of earlier positions.
+  // After a point-in-time restore, newer backups can start at earlier WAL positions.
   const positions = kept.map(({ startLsn }) => parseLsn(startLsn)).sort((one, next) => (one < next ? -1 : 1));
   const first = segmentOf(positions[0] ?? 0n, segmentBytes);
   const segments = await removeSegmentsBefore({ store, system, segmentBytes }, first);

@@ -120,7 +120,7 @@ const keepHomeFiles = async (
   while (!signal.aborted) {
     try {
       const files = await readHomeFiles(config.LASTRO_HOME);
-      // Also from time to time: a base backup that was running during the change has the earlier files.
+      // Also recheck periodically, since a base backup that was running during the change has the old files.
       if (files !== stored?.files || performance.now() - stored.at > defaultCheckEveryMs) {
         const newest = (await listBaseBackups(store, archive.system)).at(-1);
         if (newest) await updateHome(store, newest, files);

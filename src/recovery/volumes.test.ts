@@ -30,7 +30,7 @@ const backupIn = async (folder: string, volumesOf: (tar: Buffer) => Buffer[]) =>
   return { store, backup, data };
 };
 
-/** Whether a tar that this process started still runs on a folder. */
+/** Whether a tar process is still running on the folder. */
 const isUnpacking = async (data: string): Promise<boolean> => (await processesNaming(data)).length > 0;
 
 it('unpacks a backup although tar exits before the store has ended its answer', async () => {

@@ -15,8 +15,8 @@ export const canonicalJson = (value: unknown): string => {
 };
 
 /**
- * The same text in parts of some thousand characters, for a hash of a value whose text would be too large to
- * hold at once.
+ * Streams the canonical text in parts of some thousand characters, for hashing a value whose text is too
+ * large to hold at once.
  */
 export const writeCanonicalJson = (value: unknown, write: (part: string) => void): void => {
   const out: Out = { text: '', most: 16_384, write };
@@ -55,7 +55,7 @@ const writeValue = (out: Out, value: unknown): void => {
   }
 };
 
-// Most strings are ASCII without anything to escape, and a test is quicker than a serializer.
+// Most strings are ASCII that needs no escaping, and a regex test is faster than JSON.stringify.
 const PLAIN = /^[ !#-[\]-~]*$/;
 
 // ECMAScript's own escapes are RFC 8785's, except that it writes lone surrogates instead of refusing them.
@@ -67,7 +67,7 @@ const canonicalString = (text: string): string => {
   return JSON.stringify(text);
 };
 
-/** Long lists of nothing but text, such as lists of pairs, go to the serializer in pieces of this many items. */
+/** Long arrays of only strings or string arrays are passed to JSON.stringify in pieces of this many items. */
 const PIECE = 1024;
 
 const writeArray = (out: Out, items: readonly unknown[]): void => {
@@ -88,7 +88,10 @@ const writeArray = (out: Out, items: readonly unknown[]): void => {
   out.text += ']';
 };
 
-/** Well-formed text, or lists of it: what the serializer of ECMAScript writes in the canonical way by itself. */
+/**
+ * Whether a value is a well-formed string or nested arrays of them, which JSON.stringify already writes
+ * canonically.
+ */
 const isTextual = (value: unknown): boolean =>
   typeof value === 'string'
     ? value.isWellFormed()
@@ -110,7 +113,10 @@ const writeObject = (out: Out, record: object): void => {
   out.text += '}';
 };
 
-/** In place, by UTF-16 code unit. Records have few keys, for which a library sort costs more than the comparisons. */
+/**
+ * Sorts keys in place by UTF-16 code unit. Most objects have few keys, for which insertion sort beats the
+ * built-in sort.
+ */
 export const sortKeys = (keys: string[]): string[] => {
   if (keys.length > 16) return keys.sort();
   for (let i = 1; i < keys.length; i++) {

@@ -1,7 +1,7 @@
 import { cnpj } from 'cpf-cnpj-validator';
 
-// Documents are text, upper-cased, never stripped of what is not a digit: since 2026 a CNPJ may carry
-// letters in its first twelve places (Receita Federal, IN RFB 2.229/2024), and a number would lose zeros.
+// CPFs and CNPJs are upper-case strings, never numbers or digits only. Since 2026 a CNPJ may have letters in
+// its first twelve positions (Receita Federal, IN RFB 2.229/2024), and a number would lose leading zeros.
 const cpfShape = /^\d{11}$/;
 const cnpjShape = /^[0-9A-Z]{12}\d{2}$/;
 
@@ -15,8 +15,8 @@ const checkDigit = (digits: string): number => {
 };
 
 /**
- * Whether the text is a CPF: eleven digits, no punctuation, valid check digits, not one digit repeated.
- * Not the library's check: that one also refuses 12345678909, which is as valid as any.
+ * Whether the text is a CPF: eleven digits without punctuation, with valid check digits, and not all the
+ * same. The library's check is not used because it rejects the valid 12345678909.
  */
 export const isCpf = (text: string): boolean =>
   cpfShape.test(text) &&

@@ -19,11 +19,14 @@ const formats: Readonly<Record<string, string>> = {
 
 const units: Readonly<Record<string, string>> = { string: ' characters', array: ' entries' };
 
-/** What a schema expected, where it does not say so itself: the end of a message that begins with "expected". */
+/**
+ * Describes what a Zod schema expected, to follow "expected" in a message. Used if the schema has no message
+ * of its own.
+ */
 export const expectedBy = (issue: z.core.$ZodRawIssue): string => {
   switch (issue.code) {
     case 'invalid_type': {
-      // A schema of whole numbers says "number" of what is none.
+      // For a non-numeric value, an integer schema reports "number" as the expected type.
       const isWhole = issue.expected === 'number' && issue.inst && 'format' in issue.inst._zod.def;
       return nouns[isWhole ? 'int' : issue.expected] ?? issue.expected;
     }

@@ -13,7 +13,10 @@ const timePart = (millis: number): string => {
   return text;
 };
 
-/** A prefixed ULID (26 characters: 48 bits of time, 80 of chance). Ids of later milliseconds sort after. */
+/**
+ * Returns a prefixed ULID (26 characters: 48 bits of time, 80 random). Ids from later milliseconds sort
+ * later.
+ */
 export const newId = (prefix: string, now: Date): string => {
   const chance = randomBytes(16);
   let text = '';

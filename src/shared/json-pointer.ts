@@ -1,10 +1,10 @@
 const escaped = (name: string): string => name.replaceAll('~', '~0').replaceAll('/', '~1');
 
-/** A place in a JSON document (RFC 6901). The whole document is ''. */
+/** Formats a path as a JSON pointer (RFC 6901). The whole document is ''. */
 export const jsonPointer = (path: readonly PropertyKey[]): string =>
   path.map((step) => `/${escaped(String(step))}`).join('');
 
-/** What stands at a place of a JSON value; undefined where there is nothing. */
+/** Returns the value at a path in a JSON value, or undefined if there is none. */
 export const valueAt = (value: unknown, path: readonly PropertyKey[]): unknown =>
   path.reduce<unknown>(
     (inner, step) =>
@@ -12,7 +12,10 @@ export const valueAt = (value: unknown, path: readonly PropertyKey[]): unknown =
     value,
   );
 
-/** A name of more characters is cut: told with each of many violations, it would make a huge answer of one body. */
+/**
+ * Longer names are truncated. Repeated in each of many violations, they would turn one request into a huge
+ * response.
+ */
 const longestName = 128;
 
 /**

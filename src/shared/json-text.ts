@@ -1,23 +1,23 @@
 import { formatPointer } from './json-pointer.ts';
 
-/** Where in the text something is not as it should be (JSON pointer), and what was expected and found. */
+/** A problem in JSON text: its JSON pointer, and what was expected and found. */
 export type JsonViolation = { pointer: string; message: string };
 
 export type ReadJson = {
   readonly value: unknown;
   readonly violations: JsonViolation[];
   readonly readable: boolean;
-  /** Where the text is not JSON: what belongs there, and at which character (from 1), without a word of the text. */
+  /** For a syntax error, what was expected and at which character (from 1). It never quotes the input. */
   readonly fault?: { readonly expected: string; readonly character: number };
 };
 
 /**
- * Reads JSON text by RFC 8259 where `JSON.parse` is silent: a key that stands twice in an object, and a
- * number whose fraction would get lost in a double (1.00000000000000000001 reads as 1). Both are reported
- * with their pointer, all of them; a syntax error ends the reading and is reported alone.
- * @param refusedKey a key that no object may have; reported like one that stands twice
- * @param exactNumbers reports integers as well that a double would change (12345678901234567890, 1e400)
- * @param maxViolations how many are reported; more are not looked for
+ * Parses JSON (RFC 8259), and reports what `JSON.parse` silently accepts: duplicate keys, and numbers whose
+ * fraction a double loses (1.00000000000000000001 becomes 1). Each is reported with its pointer. A syntax
+ * error stops parsing and is reported alone.
+ * @param refusedKey a key that no object may have; reported like a duplicate
+ * @param exactNumbers also reports integers that a double would change (12345678901234567890, 1e400)
+ * @param maxViolations the maximum number of violations to report
  */
 export const readJsonText = (
   text: string,
@@ -55,7 +55,7 @@ class NotJson extends SyntaxError {
   }
 }
 
-/** Deeper than any real input, shallower than the stack. */
+/** The nesting limit: above any real input, and below a stack overflow. */
 export const MAX_DEPTH = 512;
 
 type Reader = {
@@ -67,7 +67,9 @@ type Reader = {
   readonly maxViolations: number;
   readonly refusedKey: string | undefined;
   readonly exactNumbers: boolean;
-  /** Strings read before, at a place that their length and last characters give; see `readString`. */
+  /**
+   * Cache of strings already read, indexed by a hash of their length and last characters; see `sameString`.
+   */
   readonly strings: (string | undefined)[];
 };
 
@@ -169,7 +171,7 @@ const readArray = (reader: Reader): unknown[] => {
     reader.at += 1;
     return [];
   }
-  // Most arrays of a large input are pairs: one that grows by `push` takes the memory of 17 items.
+  // Most arrays in a large input are pairs, and an array that grows by `push` reserves memory for 17 items.
   const first = readItem(reader, 0);
   if (endsArray(reader)) return [first];
   const second = readItem(reader, 1);
@@ -214,8 +216,8 @@ const readString = (reader: Reader): string => {
 };
 
 /**
- * The text from `start` to `end`, as the string that was read before where it can be found: keys and ids come up
- * again and again, and a copy for each would be most of the memory of a large input.
+ * Returns the text from `start` to `end`, reusing a cached string if possible. Keys and ids repeat so often
+ * that copies would take most of a large input's memory.
  */
 const sameString = ({ text, strings }: Reader, start: number, end: number): string => {
   const place =
@@ -240,7 +242,7 @@ const readEscapedString = (reader: Reader): string => {
       return parsed;
     }
   } catch {
-    // Falls through to the one message for a string that cannot be read.
+    // Fall through to the common error for an invalid string.
   }
   return fail(reader, 'a string with valid escapes');
 };
@@ -249,13 +251,14 @@ const NUMBER = /-?(?:0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?/y;
 
 const readNumber = (reader: Reader): number => readShortInteger(reader) ?? readAnyNumber(reader);
 
-/** Most numbers are a few digits and nothing else. */
+/** Fast path for short unsigned integers, the most common numbers. */
 const readShortInteger = (reader: Reader): number | undefined => {
   const { text, at: start } = reader;
   let at = start;
   let value = 0;
   let code = text.charCodeAt(at);
-  // Another zero may not follow a first one: those go the other way, like everything with a sign or a fraction.
+  // Numbers that start with zero take the general path, which rejects leading zeros and handles signs and
+  // fractions.
   if (code === 48) return undefined;
   for (; code >= 48 && code <= 57; code = text.charCodeAt(at)) {
     value = value * 10 + code - 48;

@@ -16,10 +16,11 @@ describe('the days of São Paulo', () => {
     ['2026-11-22', '2026-11-22T03:00:00Z', '2026-11-23T03:00:00Z'],
     // Summer time began at midnight: the day starts at 01:00 -02:00.
     ['2018-11-04', '2018-11-04T03:00:00Z', '2018-11-05T02:00:00Z'],
-    // It ended at midnight: 2018-02-17 lasts 25 hours.
+    // Daylight saving time ended at midnight, so 2018-02-17 lasts 25 hours.
     ['2018-02-17', '2018-02-17T02:00:00Z', '2018-02-18T03:00:00Z'],
     ['2024-02-29', '2024-02-29T03:00:00Z', '2024-03-01T03:00:00Z'],
-    // With which old systems say "always": clocks went by the sun then, and days did not begin on a minute of UTC.
+    // Legacy systems use this date for "since always". Local mean time applied then, so the UTC offset has
+    // seconds.
     ['1900-01-01', '1900-01-01T03:06:28Z', '1900-01-02T03:06:28Z'],
   ])('%s lasts from %s to %s', (date, start, end) => {
     expect(startOfDay(date)).toBe(start);

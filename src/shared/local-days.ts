@@ -12,11 +12,11 @@ export const isLocalDate = (text: string): boolean => {
 };
 
 /**
- * The first instant at which it is that day in São Paulo. Midnight is no safe anchor: summer time began at 00:00 (2018-11-04
- * has no midnight, its first instant is 01:00 −02:00) and ended at 00:00 as well (2018-02-17 has 23:00 twice).
+ * Finds the first instant of a date in São Paulo. Midnight is unreliable, because daylight saving time began
+ * at 00:00 (2018-11-04 starts at 01:00 −02:00) and also ended at 00:00 (2018-02-17 has 23:00 twice).
  */
 const firstInstant = (date: string): number => {
-  // West of Greenwich the day begins after midnight in UTC, and within the day.
+  // West of Greenwich the day starts within 24 hours after UTC midnight, so bisect that range.
   let before = midnightInUtc(date);
   let begun = before + dayMs;
   while (begun - before > 1000) {
@@ -27,7 +27,8 @@ const firstInstant = (date: string): number => {
   return begun;
 };
 
-// Terms repeat ("until the end of the year"), and Intl costs tens of microseconds: worth remembering.
+// Results are cached, since the same dates recur ("until the end of the year") and Intl costs tens of
+// microseconds.
 const remembered = new Map<string, string>();
 
 /** The first instant of a date (`2026-12-31`) in São Paulo, RFC 3339 in UTC. */
@@ -41,6 +42,6 @@ export const startOfDay = (date: string): string => {
   return start;
 };
 
-/** The first instant after a date: where an inclusive "until" ends. */
+/** Returns the first instant after a date, which is where an inclusive "until" ends. */
 export const endOfDay = (date: string): string =>
   startOfDay(new Date(midnightInUtc(date) + dayMs).toISOString().slice(0, 10));

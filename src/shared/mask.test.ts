@@ -5,7 +5,7 @@ import { maskJsonText, maskText } from './mask.ts';
 
 const digits = fc.constantFrom('52998224725', '11144477735', '12345678901');
 
-/** Values full of what is masked, in every form that JSON has for it. */
+/** Generates JSON values that contain personal data in every possible form. */
 const personal = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
     { depthSize: 'small', withCrossShrink: true },
@@ -21,7 +21,7 @@ const personal = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 })).value;
 
-/** What `maskJsonText` does, on the value itself. */
+/** A reference implementation of `maskJsonText` that works on the parsed value. */
 const maskValue = (value: unknown): unknown => {
   if (typeof value === 'string') return maskText(value);
   if (typeof value === 'number') {
@@ -48,7 +48,8 @@ describe('masked text', () => {
     const cpf = fc
       .tuple(nine, gap, fc.constantFrom('-', '/', ' '), fc.stringMatching(/^\d\d$/))
       .map(([digits, between, before, check]) =>
-        // Three groups and a blank: nobody writes it with hyphens or closed up.
+        // If a space precedes the check digits, real CPFs separate the groups with spaces or dots, never
+        // hyphens or nothing.
         [
           digits.match(/.{3}/g)?.join(before === ' ' && !' .'.includes(between || '-') ? ' ' : between),
           check,
@@ -62,7 +63,7 @@ describe('masked text', () => {
         number: fc.constantFrom('98765', '3333'),
         between: fc.constantFrom('-', ' ', '.', ''),
       })
-      // Ten or eleven digits alone are not told from other numbers, or from a CPF.
+      // Ten or eleven bare digits cannot be distinguished from other numbers or from a CPF.
       .filter(
         ({ country, area, after, number, between }) =>
           country !== '' || area.startsWith('(') || (after !== '' && (between !== '' || number !== '3333')),
@@ -105,7 +106,7 @@ describe('masked text', () => {
   it('takes as long as the text is: a file in Base64url is read once, not once for each of its characters', () => {
     const file = `${'aA0-_'.repeat(400_000)} maria@example.com`;
     expect(maskText(file)).toBe(`${'aA0-_'.repeat(400_000)} m***@example.com`);
-    // Looking again from each character, this would be 2 * 10^12 steps: the test would never end.
+    // Rescanning from each character would take 2 * 10^12 steps, and the test would never finish.
     for (const part of ['1', '529 ', '11 98765-', '+55', '(11) ', '"telefone', '"telefone":"1'])
       expect(maskJsonText(part.repeat(200_000)).length).toBeGreaterThan(0);
   });

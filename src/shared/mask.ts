@@ -1,7 +1,6 @@
 /**
- * Masks personal data for logs and pages. What stays is enough to recognise a person that one already
- * knows, and not enough to find out: the middle of a CPF, the first letter of a mailbox, the last digits of
- * a phone.
+ * Masks personal data for logs and pages. What remains is enough to recognise a known person, but not to
+ * identify an unknown one: the middle of a CPF, the first letter of a mailbox, the last digits of a phone.
  */
 export const maskCpf = (cpf: string): string =>
   cpf.length === 11 ? `***.${cpf.slice(3, 6)}.${cpf.slice(6, 9)}-**` : '***';
@@ -13,17 +12,19 @@ export const maskEmail = (email: string): string => {
 
 export const maskPhone = (phone: string): string => `***${phone.slice(-4)}`;
 
-/** White space as JavaScript has it, spelled out: other engines know only that of ASCII. */
+/**
+ * JavaScript's white space characters, listed explicitly because `\s` in other engines matches only ASCII.
+ */
 const blank = '\t\n\v\f\r \u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000\ufeff';
 
 /**
- * What is masked by its digits, in whatever way they are grouped; `$1` stays. Each is read by JavaScript and by RE2 (the
- * masks of reports, in SQL), to which they mean the same: no lookaround, no class that one of them has wider. Each looks
- * at a bounded number of characters, so that a text takes as long as it is.
+ * Patterns and replacements that mask CPFs and phone numbers in any digit grouping. They also run in RE2, for
+ * report masks in SQL, so they use no lookaround and no class that differs between the engines. Each matches
+ * a bounded length, so masking takes linear time.
  *
- * The order matters: a CPF with separators goes first, or its last two digits could pass for the area code of a number
- * behind it. Eleven digits alone count as a CPF. What has the form of something else stays: a decimal number, a date, an
- * IP address, a CNPJ, a day in a file's name; ten digits alone, which may be anything, unless a field says what they are (`phoneField`).
+ * The order matters: a CPF with separators comes first, or its last two digits could match as the area code
+ * of a following number. Eleven bare digits count as a CPF. Decimals, dates, IP addresses, CNPJs and dates in
+ * file names are kept, as are ten bare digits unless the field's name marks them as a phone (`phoneField`).
  */
 export const digitRules: readonly (readonly [pattern: string, stays: string])[] = [
   [`\\b\\d{3}[${blank}.-]?(\\d{3})[${blank}.-]?(\\d{3})[/-]\\d{2}\\b`, '***.$1.$2-**'],
@@ -35,10 +36,10 @@ export const digitRules: readonly (readonly [pattern: string, stays: string])[] 
   ['\\b\\d{3}(\\d{3})(\\d{3})\\d{2}\\b', '***.$1.$2-**'],
 ];
 
-/** One look that is true for every text that one of them changes. */
+/** A fast prefilter that matches every text that one of `digitRules` would change. */
 export const digitSuspicion = `\\d{4}[${blank}.-]?\\d{4}|\\d{3}[/-]\\d{2}|\\d{3}[${blank}.]\\d{3}[${blank}.]\\d{3}`;
 
-/** In JSON text, the phone of a field that is named as one, however it is written. For both engines, too. */
+/** Masks the value of a JSON field that is named like a phone, in any format. It also works in RE2. */
 export const phoneField: readonly [pattern: string, stays: string] = [
   '("\\w{0,40}(?:[Tt]elefone|[Cc]elular|[Pp]hone|[Ww]hats[Aa]pp)\\w{0,40}"[ \\t\\r\\n]*:[ \\t\\r\\n]*)"[^"\\\\]*?(\\d{0,4})"',
   '$1"***$2"',
@@ -52,8 +53,8 @@ const suspicious = new RegExp(digitSuspicion);
 export const maskPhoneFields = (json: string): string => json.replace(phoneFields, phoneField[1]);
 
 /**
- * Takes each run of a mailbox's characters whole, whether a domain follows or not. Looking only for those with one
- * would try again from every character of the run: minutes for a text of some hundred thousand (a file in Base64url).
+ * Consumes each run of mailbox characters whole, with or without a domain. Requiring the domain would retry
+ * from every character, and take minutes on a few hundred thousand of them (a Base64url file).
  */
 const mailboxes = /[\w.+-]+(@[\w-]+(?:\.[\w-]+)+)?/g;
 
@@ -62,7 +63,10 @@ const maskEmails = (text: string): string =>
     ? text.replace(mailboxes, (found, domain?: string) => (domain === undefined ? found : maskEmail(found)))
     : text;
 
-/** Masks every CPF, e-mail and Brazilian phone inside free text (an error's message, a partner's answer). */
+/**
+ * Masks every CPF, e-mail address and Brazilian phone number in free text, such as an error message or a
+ * partner's response.
+ */
 export const maskText = (text: string): string => {
   const masked = maskEmails(text);
   if (!suspicious.test(masked)) return masked;
@@ -71,7 +75,9 @@ export const maskText = (text: string): string => {
 
 const jsonEscape = /(\\(?:["\\/bfnrt]|u[\da-fA-F]{4}))/;
 
-/** The letter of an escape (`\n`) is none of the word that follows it. */
+/**
+ * Masks the text between escape sequences, so that an escape's letter is not read as part of the next word.
+ */
 const maskJsonString = (json: string): string =>
   json.includes('\\')
     ? json
@@ -80,7 +86,7 @@ const maskJsonString = (json: string): string =>
         .join('')
     : maskText(json);
 
-/** The place behind a string that begins at `open`: behind the first quote that no backslash escapes. */
+/** Returns the index after the closing quote of the string that starts at `open`. */
 const endOfString = (json: string, open: number): number => {
   for (let quote = json.indexOf('"', open + 1); quote >= 0; quote = json.indexOf('"', quote + 1)) {
     let slashes = 0;
@@ -92,14 +98,19 @@ const endOfString = (json: string, open: number): number => {
 
 const jsonNumber = /-?\d[\d.eE+-]*/g;
 
-/** Shorter ones are amounts and measures. A number that is masked is none any more, and stands in quotes. */
+/**
+ * Masks JSON numbers with eleven or more digits; shorter ones are amounts and measurements. A masked number
+ * becomes a string.
+ */
 const maskNumbers = (json: string): string =>
   json.replace(jsonNumber, (number) => {
     const masked = /\d{11}/.test(number) ? maskText(number) : number;
     return masked === number ? number : `"${masked}"`;
   });
 
-/** The same for JSON text, which stays JSON: each name, text and number is masked by itself. */
+/**
+ * Masks personal data in JSON text and keeps it valid JSON. Each key, string and number is masked separately.
+ */
 export const maskJsonText = (text: string): string => {
   const json = maskPhoneFields(text);
   if (!suspicious.test(json)) return maskJsonString(json);

@@ -1,5 +1,5 @@
 /**
- * Whether PostgreSQL can keep a text: it refuses U+0000 and, in UTF-8, surrogates without their half. JSON can
- * carry both, so what comes from outside is asked before it is stored.
+ * Whether PostgreSQL can store a string. It rejects U+0000 and lone surrogates, both of which JSON can carry,
+ * so external input is checked first.
  */
 export const isStorableText = (text: string): boolean => text.isWellFormed() && !text.includes('\0');

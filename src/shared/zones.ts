@@ -8,7 +8,7 @@ export const offsetMs = (at: Date, zone: string): number => {
     formats.set(zone, format);
   }
   const name = format.formatToParts(at).find(({ type }) => type === 'timeZoneName')?.value ?? '';
-  // `GMT-03:00`, in old times with seconds; `GMT` where there is no difference.
+  // The name is like `GMT-03:00`, with seconds for historical dates, or just `GMT` for a zero offset.
   const [, sign, hours, minutes, seconds = '0'] = /([+-])(\d+):(\d+)(?::(\d+))?/.exec(name) ?? [];
   if (sign === undefined) return 0;
   const ahead = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000;
@@ -25,7 +25,7 @@ export const startOfDay = (day: number, zone = 'UTC'): Date => {
   if (zone === 'UTC') return new Date(midnight);
   const guess = new Date(midnight - offsetMs(new Date(midnight), zone));
   const better = new Date(midnight - offsetMs(guess, zone));
-  // Clocks that were put forward at midnight have none: the day begins with the change.
+  // If the clocks were put forward at midnight, the day has no midnight and begins at the change.
   return offsetMs(better, zone) === offsetMs(guess, zone) || better > guess ? better : guess;
 };
 

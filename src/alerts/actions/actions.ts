@@ -8,23 +8,23 @@ import type { Services } from './ecs.ts';
 
 /** An automatic action for an alert. It may run again after a crash. */
 type Action = {
-  /** What of an alert it is done to; undefined: the alert names nothing of that kind. */
+  /** Returns the action's target from an alert's labels, or undefined if the label is missing. */
   readonly targetOf: (labels: Labels) => string | undefined;
   /** How long the effect lasts, if it ends by itself and can be undone earlier. */
   readonly durationHours?: number;
-  /** Answers what was done, in a few words. @throws Error where it could not be done */
+  /** Runs the action and returns a short description of the result. @throws Error if it fails */
   readonly run: (target: string) => Promise<string>;
 };
 
-/** By what a rule's label `action` asks for. */
+/** The automatic actions, keyed by the value of a rule's `action` label. */
 export type Actions = Readonly<Record<'redrive' | 'retry' | 'block' | 'restart' | 'scale', Action>>;
 
 type Deps = {
   readonly db: Pool;
   readonly jobs: Pick<Jobs, 'redrive' | 'enqueue'>;
-  /** What starts a run again, by its kind. */
+  /** Functions that retry a run, by run kind. */
   readonly retries: Readonly<Record<string, RetryRun>>;
-  /** The desk's processes as services of AWS; undefined: they run elsewhere. */
+  /** Lastro's ECS services; undefined if it does not run on ECS. */
   readonly services?: Services | undefined;
 };
 
@@ -33,7 +33,7 @@ const onAws = (services: Services | undefined): Services => {
   return services;
 };
 
-/** All that the desk may do by itself. */
+/** Creates all the actions that alerts can trigger automatically. */
 export const openActions = ({ db, jobs, retries, services }: Deps): Actions => ({
   restart: { targetOf: ({ service }) => service, run: (service) => onAws(services).restart(service) },
   scale: { targetOf: ({ service }) => service, run: (service) => onAws(services).scale(service) },
@@ -57,7 +57,7 @@ export const openActions = ({ db, jobs, retries, services }: Deps): Actions => (
     targetOf: ({ address }) => address,
     durationHours: 1,
     run: async (address) => {
-      // Behind a proxy that nobody has named, everybody comes from one address.
+      // Behind a proxy that is not configured as trusted, all clients share one private address.
       if (!isPublicAddress(address))
         throw new Error(`${address} is a private address, which is never blocked`);
       return `tokens from ${address} are rejected for an hour, except those already verified`;

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openServices } from './ecs.ts';
 import { openFirewall } from './firewall.ts';
 
-// A stand-in of Amazon ECS and WAF: JSON, with the operation's name in a header.
+// A fake of Amazon ECS and WAF: JSON bodies, with the operation's name in a header.
 type Call = Record<string, unknown>;
 const calls: [string, Call][] = [];
 let tasks = 2;

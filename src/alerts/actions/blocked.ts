@@ -4,7 +4,7 @@ import type { Log } from '../../platform/log.ts';
 import type { Metrics } from '../../platform/metrics.ts';
 import { refreshPeriodically } from '../../platform/periodic-refresh.ts';
 
-/** The addresses whose tokens are refused now. */
+/** Returns the currently blocked IP addresses. */
 export const blockedAddresses = async (db: Pool): Promise<ReadonlySet<string>> => {
   const { rows } = await db.query<{ target: string }>(
     `SELECT target FROM alert_actions WHERE action = 'block' AND state = 'done' AND ends_at > now()`,
@@ -12,7 +12,10 @@ export const blockedAddresses = async (db: Pool): Promise<ReadonlySet<string>> =
   return new Set(rows.map(({ target }) => target));
 };
 
-/** Keeps the addresses that are refused now, as the database has them: within seconds all processes agree. */
+/**
+ * Caches the blocked addresses and reloads them from the database, so that all processes agree within
+ * seconds.
+ */
 export const watchBlocked = async ({
   db,
   metrics,

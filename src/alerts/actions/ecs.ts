@@ -5,18 +5,21 @@ import {
   UpdateServiceCommand,
 } from '@aws-sdk/client-ecs';
 
-/** Processes as services of ECS. `service` is the label of an alert: `api`, `worker`. */
+/** Operations on ECS services. `service` is the value of an alert's label, such as `api` or `worker`. */
 export type Services = {
-  /** Replaces its tasks one by one, with as many working meanwhile. */
+  /** Starts a rolling restart, which keeps the number of running tasks. */
   readonly restart: (service: string) => Promise<string>;
   /** Adds a task, up to a limit. */
   readonly scale: (service: string) => Promise<string>;
 };
 
-/** More tasks than these are for people to decide: they cost money, and the database has to bear them. */
+/** Limit of automatic scaling. More tasks cost money and load the database, so an operator must decide. */
 const maxTasks = 10;
 
-/** `place`: `desk/lastro-{service}`, the cluster and the name of its services. */
+/**
+ * Opens the ECS services. `place` is the cluster and the pattern of service names, such as
+ * `desk/lastro-{service}`.
+ */
 export const openServices = (place: string, settings: ECSClientConfig): Services => {
   const client = new ECSClient(settings);
   const [cluster = '', pattern = ''] = place.split('/');

@@ -8,14 +8,14 @@ import {
   type WAFV2ClientConfig,
 } from '@aws-sdk/client-wafv2';
 
-/** Has exactly these addresses kept away before they reach the desk. */
+/** Sets the complete list of addresses that the firewall blocks. */
 export type Firewall = (addresses: ReadonlySet<string>) => Promise<void>;
 
 /**
- * A list of AWS WAF (an IP set, of IPv4 as balancers have it) that is the desk's alone. It is written whole, from what the desk refuses
- * now: so a block that ends or is undone leaves it, too.
+ * Opens an AWS WAF IP set that only Lastro writes (IPv4, as the load balancers use). Each update replaces the
+ * whole set, so blocks that expired or were undone are removed too.
  * @param arn `arn:aws:wafv2:REGION:ACCOUNT:regional/ipset/NAME/ID`
- * @throws Error where it could not be written, also because somebody else did since it was read
+ * @throws Error if the update fails, for example because of a concurrent change
  */
 export const openFirewall = (arn: string, settings: WAFV2ClientConfig): Firewall => {
   const client = new WAFV2Client(settings);

@@ -18,12 +18,17 @@ export const alertActionQueue: Queue<{ actionId: string }> = {
   expireInSeconds: 300,
 };
 
-/** An action that ran so often within a day does not help: people have to look. */
+/**
+ * Maximum runs per day of one action on one target. Beyond that it is not helping, and an operator must
+ * investigate.
+ */
 const maxPerDay = 3;
 
 const author = 'lastro';
 
-/** Plans the actions that alerts ask for, where they are allowed: each once for an alert, whoever plans it too. */
+/**
+ * Enqueues the allowed actions of firing alerts. Each is planned once per alert, even by concurrent callers.
+ */
 export const planActions = async (
   { db, jobs, allowed }: { db: Pool; jobs: Pick<Jobs, 'enqueue'>; allowed: ReadonlySet<string> },
   alerts: readonly Alert[],
@@ -56,8 +61,8 @@ export type ActionDeps = {
 type Planned = { alert_id: string; action: keyof Actions; labels: Record<string, string> };
 
 /**
- * Does one planned action, unless it is done. Those of one kind to one target go one after the other, whatever alerts ask for
- * them, and at most three times a day.
+ * Runs a planned action, unless it has finished already. Actions of the same kind and target are serialised
+ * across alerts, and limited to three a day.
  */
 export const runAction = async (
   { db, clock, log, actions }: ActionDeps,
@@ -127,7 +132,7 @@ export type StoredAction = {
   readonly state: 'planned' | 'done' | 'refused' | 'failed';
   readonly result: string | null;
   readonly at: Date;
-  /** Until when it holds; null: it holds nothing. */
+  /** When the effect expires; null if the action has no temporary effect. */
   readonly endsAt: Date | null;
   readonly undoneBy: string | null;
 };
@@ -144,7 +149,7 @@ export const actionsForAlerts = async (db: Db, alertIds: readonly string[]): Pro
   return rows;
 };
 
-/** Ends the effect of an action now. @throws Problem `conflict` where it holds nothing (any more) */
+/** Ends the effect of an action now. @throws Problem `conflict` if the action is not in effect */
 export const undoAction = (
   { db, clock }: Pick<ActionDeps, 'db' | 'clock'>,
   by: string,

@@ -5,11 +5,11 @@ import type { SendMail } from '../../platform/messaging/mail.ts';
 import type { SendWebhook } from '../../platform/messaging/webhooks.ts';
 import type { Alert, Message } from '../contract.ts';
 
-/** A message with the alerts that it is about, as they are now. */
+/** A notification with the current state of its alerts. */
 export type Notice = Pick<Message, 'id' | 'receiver' | 'group' | 'reason' | 'at'> & {
   readonly begun: readonly Alert[];
   readonly ended: readonly Alert[];
-  /** The page where somebody takes it. */
+  /** URL of the page for acknowledging the alerts. */
   readonly link: string;
 };
 
@@ -21,15 +21,21 @@ export type ChannelDeps = {
   readonly serviceNow?: ServiceNow | undefined;
 };
 
-/** A way to tell people. */
+/** A notification channel, such as e-mail or Slack. */
 export type Channel = {
-  /** What a routes file says behind the channel's name. */
+  /** Schema of the value that follows the channel's name in a routes file. */
   readonly target: z.ZodType<string>;
-  /** Environment variables without which it can't send. */
+  /** Returns the environment variables that the channel requires. */
   readonly needs: (target: string, env: NodeJS.ProcessEnv) => readonly string[];
-  /** Whether the channel is for such a message: nobody is called at night because an alert is resolved. */
+  /**
+   * Whether the channel carries this kind of notification. For example, a resolved alert causes no phone
+   * call.
+   */
   readonly takes: (alert: Pick<Alert, 'severity'>, reason: Message['reason']) => boolean;
-  /** @throws Error where it was not taken; then it is sent again, under the same id */
+  /**
+   * Sends a notification. @throws Error if the provider did not accept it; it is then retried with the same
+   * id
+   */
   readonly send: (deps: ChannelDeps, target: string, notice: Notice) => Promise<void>;
 };
 

@@ -6,7 +6,7 @@ import { openHttpClients } from '../../platform/connections/http-client.ts';
 import type { ChannelDeps, Notice } from './channel.ts';
 import { type ChannelName, channels } from './channels.ts';
 
-// Stand-ins of the providers: each refuses what the provider's published format does not allow.
+// Fake providers. Each rejects requests that violate the provider's published format.
 const text = (most: number) => z.string().min(1).max(most);
 const formats = {
   // api.slack.com/reference/block-kit/blocks
@@ -62,7 +62,8 @@ const formats = {
   }),
 } as const;
 
-// docs.servicenow.com, Table API; lengths and what a resolved incident needs, as its table `incident` has them.
+// ServiceNow's Table API (docs.servicenow.com), with the field lengths and resolution rules of its `incident`
+// table.
 const incidentSchema = z
   .strictObject({
     correlation_id: text(100),
@@ -115,7 +116,7 @@ const provider = createServer(async (request, response) => {
   const body: unknown = isForm ? Object.fromEntries(new URLSearchParams(sent)) : JSON.parse(sent);
   const { success, error } = format.safeParse(body);
   if (success) got.push({ path, body, authorization: request.headers.authorization });
-  // Teams takes at most 28 KB.
+  // Teams accepts at most 28 KB.
   const status = success && (path !== '/teams' || sent.length < 28_000) ? 200 : 400;
   response.writeHead(status).end(success ? 'ok' : z.prettifyError(error));
 });

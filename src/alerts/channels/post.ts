@@ -6,8 +6,8 @@ import { always, type Channel, type ChannelDeps } from './channel.ts';
 const timeoutMs = 10_000;
 
 /**
- * Posts to a provider's API. Addresses of hooks are secrets: an error names the host alone.
- * @throws Error for any answer but 2xx
+ * Posts to a provider's API. Webhook URLs are secrets, so errors name only the host.
+ * @throws Error for any response other than 2xx
  */
 export const post = async (
   { sendAlert }: Pick<ChannelDeps, 'sendAlert'>,

@@ -11,7 +11,7 @@ const subjectOf = (alert: Alert): Subject => ({
   title: summaryOf(alert),
 });
 
-/** An incident for each alert, opened with it and resolved with it. */
+/** Opens a ServiceNow incident for each alert, and resolves it when the alert is resolved. */
 export const servicenow: Channel = {
   target: z.literal('incident'),
   needs: (_, env) =>

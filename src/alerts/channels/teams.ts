@@ -10,8 +10,8 @@ const textBlock = (text: string, more: object = {}): object => ({
 });
 
 /**
- * A workflow of Microsoft Teams ("when a webhook request is received"): a message with one adaptive card. Such messages
- * have at most 28 KB.
+ * Posts an adaptive card to a Microsoft Teams workflow ("when a webhook request is received"). Messages are
+ * limited to 28 KB.
  */
 export const teams: Channel = {
   ...webhookChannel,

@@ -5,10 +5,10 @@ import { headline, paragraphs } from './wording.ts';
 
 const settings = ['TWILIO_ACCOUNT_SID', 'TWILIO_AUTH_TOKEN', 'TWILIO_FROM'] as const;
 
-/** As E.164 has it. */
+/** A phone number in E.164 format. */
 const phoneNumber = z.string().regex(/^\+[1-9]\d{7,14}$/, 'expected a number such as +5511912345678');
 
-/** Creates a resource of Twilio's API of 2010-04-01, which takes forms. */
+/** Creates a message or call through Twilio's form-encoded API (version 2010-04-01). */
 const create = (
   { env, sendAlert }: ChannelDeps,
   resource: 'Messages' | 'Calls',
@@ -27,7 +27,7 @@ export const sms: Channel = {
   target: phoneNumber,
   needs: () => settings,
   takes: ({ severity }, reason) => severity !== 'info' && reason !== 'ended',
-  // 1,600 characters are the most; two parts of a message are enough for who has the link.
+  // Twilio allows 1,600 characters, but two SMS segments are enough because the link leads to the details.
   send: (deps, to, notice) =>
     create(deps, 'Messages', { To: to, Body: `${headline(notice).slice(0, 200)}\n${notice.link}` }),
 };
@@ -35,7 +35,7 @@ export const sms: Channel = {
 const xmlText = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
-/** Calls, and reads the alert twice. */
+/** Makes a phone call that reads the alert aloud twice. */
 export const phone: Channel = {
   target: phoneNumber,
   needs: () => settings,

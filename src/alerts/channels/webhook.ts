@@ -2,7 +2,7 @@ import type { Alert } from '../contract.ts';
 import type { Channel } from './channel.ts';
 import { hookOf, webhookChannel } from './post.ts';
 
-/** An instant that Go's `time.Time` has by default: Alertmanager's word for "not yet". */
+/** The zero value of Go's `time.Time`, which Alertmanager sends as `endsAt` of an unresolved alert. */
 const notYet = '0001-01-01T00:00:00Z';
 
 const alertOf = (alert: Alert, link: string) => ({
@@ -16,8 +16,8 @@ const alertOf = (alert: Alert, link: string) => ({
 });
 
 /**
- * Any other system, in the form of Alertmanager's own webhook (version 4): what takes its alerts takes ours. Signed as all
- * webhooks of the desk are.
+ * Posts in Alertmanager's webhook format (version 4), so that any Alertmanager receiver works. Requests are
+ * signed like all of Lastro's webhooks.
  */
 export const webhook: Channel = {
   ...webhookChannel,

@@ -11,7 +11,9 @@ const severityWords: Readonly<Record<Severity, string>> = {
 export const summaryOf = ({ name, annotations }: Pick<Alert, 'name' | 'annotations'>): string =>
   annotations['summary'] || name;
 
-/** `[Crítico] O sistema de poderes não responde`, or how many there are. */
+/**
+ * Formats a title such as `[Crítico] O sistema de poderes não responde`, with a count of any further alerts.
+ */
 export const headline = ({ begun, ended, reason }: Notice): string => {
   const [first, ...more] = begun.length > 0 ? begun : ended;
   if (!first) return 'Alerta';
@@ -23,7 +25,7 @@ export const headline = ({ begun, ended, reason }: Notice): string => {
 
 const most = 20;
 
-/** A paragraph for each alert, the worst first. */
+/** Formats one paragraph per alert, with firing alerts before resolved ones. */
 export const paragraphs = ({ begun, ended }: Notice): string[] => {
   const all = [
     ...begun.map((alert) =>

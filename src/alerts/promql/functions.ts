@@ -10,13 +10,13 @@ type Parts = {
   readonly select: (node: SyntaxNode) => Selector;
 };
 
-/** As Prometheus rounds: to a multiple, halves upwards. */
+/** Rounds to the nearest multiple, with ties upwards, as Prometheus does. */
 const roundTo = (value: number, nearest: number): number => {
   const inverse = 1 / nearest;
   return Math.floor(value * inverse + 0.5) / inverse;
 };
 
-/** Functions of each sample's value, and of numbers behind it. */
+/** Functions applied to each sample's value, some with a second, scalar argument. */
 const ofEach: Readonly<Record<string, (value: number, argument: number) => number>> = {
   abs: Math.abs,
   ceil: Math.ceil,
@@ -42,7 +42,7 @@ const overRange = (name: string, { rangeMs, offsetMs, select }: Selector): Vecto
   };
 };
 
-/** Compiles a call. @throws ExpectedError for a function that is not known here, or other arguments than it takes */
+/** Compiles a function call. @throws ExpectedError for an unsupported function or wrong arguments */
 export const callOf = (source: Source, node: SyntaxNode, { compile, select }: Parts): Query => {
   const identifier = node.getChild('FunctionIdentifier') ?? node;
   const name = source.of(identifier);

@@ -3,7 +3,7 @@ import { type Labels, labelsKey, type Sample, without } from './values.ts';
 
 type Bucket = { readonly bound: number; readonly count: number };
 
-/** The quantile of each histogram among the samples, whose buckets are told apart by the label `le`. */
+/** Computes the quantile of each histogram in the samples. The `le` label identifies the buckets. */
 export const histogramQuantile = (quantile: number, samples: readonly Sample[]): Sample[] => {
   const histograms = new Map<string, { labels: Labels; buckets: Bucket[] }>();
   for (const { labels, value: count } of samples) {
@@ -21,7 +21,10 @@ export const histogramQuantile = (quantile: number, samples: readonly Sample[]):
   }));
 };
 
-/** Counts of a bucket that was read later may be smaller than those before it: they are taken as equal. */
+/**
+ * Makes cumulative bucket counts monotonic. A non-atomic read can leave a count below that of the previous
+ * bucket.
+ */
 const monotonic = (buckets: readonly Bucket[]): Bucket[] => {
   let most = 0;
   return buckets
@@ -32,7 +35,7 @@ const monotonic = (buckets: readonly Bucket[]): Bucket[] => {
     });
 };
 
-/** As Prometheus' `bucketQuantile`: values are taken to lie evenly in their bucket. */
+/** Interpolates a quantile linearly within its bucket, like Prometheus' `bucketQuantile`. */
 const quantileOf = (quantile: number, unordered: readonly Bucket[]): number => {
   if (Number.isNaN(quantile)) return Number.NaN;
   if (quantile < 0) return -Infinity;

@@ -35,16 +35,16 @@ const comparisons: Readonly<Record<string, (left: number, right: number) => bool
   '<=': (left, right) => left <= right,
 };
 
-/** What becomes of two values; undefined: the comparison does not hold, and the sample is left out. */
+/** Applies a binary operator. Returns undefined if a comparison is false, which drops the sample. */
 type Combine = (left: number, right: number, kept: number) => number | undefined;
 
-/** `on (…)`, `ignoring (…)`, `group_left (…)`. */
+/** A vector matching clause: `on (…)`, `ignoring (…)`, `group_left (…)`. */
 type Matching = {
-  /** Series with the same one belong together. */
+  /** Returns the matching key. Series with the same key are paired. */
   readonly signature: (labels: Labels) => string;
-  /** Which side may have several series for one of the other. */
+  /** The "many" side of a many-to-one match. */
   readonly many: 'left' | 'right' | undefined;
-  /** The labels of a result, from those of the side with several series, and of the other. */
+  /** Builds a result's labels from those of the "many" side and the "one" side. */
   readonly result: (labels: Labels, one: Labels) => Labels;
 };
 
@@ -165,7 +165,7 @@ const joins: Readonly<Record<string, (values: readonly number[]) => number>> = {
   max: maxOf,
 };
 
-/** Compiles `sum by (label) (…)` and its like. */
+/** Compiles an aggregation, such as `sum by (label) (…)`. */
 export const aggregateOf = (source: Source, node: SyntaxNode, compile: Compile): Query => {
   const operator = node.getChild('AggregateOp') ?? node;
   const join = joins[source.of(operator).toLowerCase()];

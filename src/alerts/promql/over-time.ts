@@ -3,13 +3,16 @@ import { maxOf, minOf, type Point, sum } from './values.ts';
 type Told = readonly [ms: number, value: number];
 type Range = { readonly from: number; readonly to: number };
 
-/** Answers undefined where the points say nothing. There is one at least. */
+/**
+ * A function over a non-empty range of points. Returns undefined if there are too few points for a result.
+ */
 type OverTime = (points: readonly Told[], range: Range) => number | undefined;
 
 /**
- * How much a series has grown in a range, reckoned to the range's ends as Prometheus does it (`extrapolatedRate` in
- * its `promql/functions.go`): by half the usual distance of points where the series begins or ends inside. A counter
- * that falls began anew, and none began below zero.
+ * Returns the increase of a series, extrapolated to the ends of the range like `extrapolatedRate` in
+ * Prometheus' `promql/functions.go`. A series that starts or ends inside the range is extrapolated by half
+ * the average sample interval. A decrease of a counter is a reset, and counters are never extrapolated below
+ * zero.
  */
 const growth = (points: readonly Told[], { from, to }: Range, isCounter: boolean): number | undefined => {
   const [first, last] = [points[0], points.at(-1)];
@@ -32,7 +35,7 @@ const growth = (points: readonly Told[], { from, to }: Range, isCounter: boolean
 
 const values = (points: readonly Told[]): number[] => points.map(([, value]) => value);
 
-/** How often a value and the one before it are so. */
+/** Counts the pairs of consecutive values that satisfy a predicate. */
 const pairs = (points: readonly Told[], are: (before: number, value: number) => boolean): number =>
   points.filter(([, value], index) => index > 0 && are(points[index - 1]?.[1] ?? value, value)).length;
 
@@ -57,6 +60,6 @@ export const overTime: Readonly<Record<string, OverTime>> = {
   resets: (points) => pairs(points, (before, value) => value < before),
 };
 
-/** The points that have a value, without the markers of where a series ended. */
+/** Returns the points that have a value, without staleness markers. */
 export const valuePoints = (points: readonly Point[]): Told[] =>
   points.flatMap(([ms, value]) => (value === null ? [] : [[ms, value] as const]));

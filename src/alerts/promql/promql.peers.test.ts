@@ -8,7 +8,7 @@ import { promtoolContext } from '../../../test/services/promtool.ts';
 import { compileQuery } from './query.ts';
 import type { Sample } from './values.ts';
 
-// `promtool` is in Debian's package prometheus; PROMTOOL names another place.
+// `promtool` comes from the Debian package `prometheus`; PROMTOOL overrides its path.
 const promtool = process.env['PROMTOOL'] || 'promtool';
 const run = promisify(execFile);
 const there = await run(promtool, ['--version']).then(
@@ -18,7 +18,7 @@ const there = await run(promtool, ['--version']).then(
 
 const expressions = 5_000;
 
-/** Numbers that are the same each time (mulberry32). */
+/** A seeded pseudo-random generator (mulberry32). */
 const randomFrom = (seed: number) => {
   let state = seed;
   return (below: number): number => {
@@ -76,14 +76,19 @@ const vector = (depth: number): string => {
   ])();
 };
 
-/** In the form of promtool: labels in braces, a value that YAML reads as the same double. */
+/**
+ * Converts a sample to promtool's format: labels in braces, and a value that YAML parses as the same double.
+ */
 const expected = ({ labels, value }: Sample) => {
   const { __name__: name = '', ...rest } = labels;
   const text = Object.entries(rest).map(([label, told]) => `${label}="${told}"`);
   return { labels: `${name}{${text.join(',')}}`, value: Number.isFinite(value) ? value : undefined };
 };
 
-/** What promtool found otherwise, but for the last digits of a double: it adds in another order than we do. */
+/**
+ * Returns the mismatches in promtool's output. Rounding differences are ignored, since promtool sums in a
+ * different order.
+ */
 const disagreements = (output: string): string[] => {
   const value = /(?<=\} )[-+\d.E]+/g;
   const isSame = (ours: string, theirs: string): boolean => {
@@ -113,7 +118,7 @@ it.skipIf(!there)(
       try {
         found = query.kind === 'vector' ? query.at(momentAt(ms)) : [];
       } catch {
-        // Several series for one: Prometheus refuses it too, and its test could not say so.
+        // Ambiguous vector matching. Prometheus rejects it too, but a promtool test cannot expect an error.
         continue;
       }
       const samples = found.map(expected);
@@ -131,7 +136,7 @@ it.skipIf(!there)(
           tests: [{ interval: '15s', input_series: input, promql_expr_test: tests }],
         }),
       );
-      // What went well is told on one stream, what did not on the other.
+      // promtool prints successes to one stream and failures to the other.
       const { stdout, stderr } = await run(promtool, ['test', 'rules', file], { maxBuffer: 2 ** 28 }).catch(
         (error: { stdout: string; stderr: string }) => error,
       );

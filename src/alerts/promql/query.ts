@@ -9,7 +9,7 @@ import { type Query, unnamed } from './values.ts';
 /** How far back each metric is read, in milliseconds, by metric name. */
 export type Lookbacks = ReadonlyMap<string, number>;
 
-/** An expression, with what has to be kept for it. */
+/** A compiled expression, with the metric history that it needs. */
 export type CompiledQuery = { readonly query: Query; readonly reach: Lookbacks };
 
 /** The longest lookback of each metric over several expressions. */
@@ -21,9 +21,9 @@ export const maxLookbacks = (all: readonly Lookbacks[]): Lookbacks => {
 };
 
 /**
- * Compiles an expression of PromQL. The grammar is Prometheus' own; of the language it is the part that alerts need,
- * with Prometheus' results. What is not here is refused now, never when an alert should fire.
- * @throws ExpectedError naming the part that is not PromQL, or not supported
+ * Compiles a PromQL expression with Prometheus' own grammar. Supports the subset that alerts need, with the
+ * same results as Prometheus. Unsupported features fail at compile time, never during evaluation.
+ * @throws ExpectedError naming the invalid or unsupported part
  */
 export const compileQuery = (text: string): CompiledQuery => {
   const source = sourceOf(text);

@@ -2,18 +2,21 @@ import type { SyntaxNode } from '@lezer/common';
 import { children, durationMs, type Source, unquoted } from './syntax.ts';
 import type { EvaluationContext, Labels, Sample, Series } from './values.ts';
 
-/** How long the last point of a series stands for it: Prometheus' lookback. */
+/** How long a series' last point remains current (Prometheus' lookback delta). */
 export const lookbackMs = 300_000;
 
-/** `name{label="value"}[range] offset …` */
+/** A compiled selector: `name{label="value"}[range] offset …`. */
 export type Selector = {
   readonly name: string;
-  /** Labels that are asked for by their value: all that can be said of what is not there. */
+  /** Labels of the equality matchers, which `absent` puts on its result. */
   readonly given: Labels;
-  /** null: no range, the newest point of each series is meant. */
+  /** Length of the range; null for an instant selector, which uses each series' newest point. */
   readonly rangeMs: number | null;
   readonly offsetMs: number;
-  /** Series with points in the range, and only those points. */
+  /**
+   * Returns the matching series, each with only its points in the range. Series without such points are
+   * omitted.
+   */
   readonly select: (moment: EvaluationContext) => Series[];
 };
 
@@ -54,7 +57,7 @@ const msOf = (source: Source, node: SyntaxNode | null): number => {
   return Number.isNaN(ms) ? source.refuse(node as SyntaxNode, 'is not a duration such as 5m') : ms;
 };
 
-/** Reads a selector. @throws ExpectedError for what is none, or has no metric's name */
+/** Compiles a selector. @throws ExpectedError if the node is not a selector or has no metric name */
 export const selectorOf = (source: Source, node: SyntaxNode): Selector => {
   const shifted = node.name === 'OffsetExpr';
   const offsetMs = shifted ? msOf(source, node.lastChild) : 0;

@@ -1,7 +1,7 @@
 import type { SyntaxNode } from '@lezer/common';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 
-/** An expression's text, beside the tree that Prometheus' grammar makes of it. */
+/** The source text of an expression, for reading syntax nodes and reporting errors in them. */
 export type Source = {
   readonly of: (node: SyntaxNode) => string;
   /** @throws ExpectedError always */
@@ -28,7 +28,7 @@ export const children = (node: SyntaxNode): SyntaxNode[] => {
 export const labelNames = ({ of }: Source, node: SyntaxNode | null | undefined): string[] =>
   node ? node.getChildren('LabelName').map(of) : [];
 
-/** The text that a literal stands for: in backquotes as it is, else with the escapes that JSON has too. */
+/** Decodes a string literal. Backquoted strings are raw; others support JSON's escapes. */
 export const unquoted = (literal: string): string => {
   const inner = literal.slice(1, -1);
   if (literal.startsWith('`')) return inner;
@@ -45,14 +45,16 @@ const unitMs: Readonly<Record<string, number>> = {
   y: 31_536_000_000,
 };
 
-/** Milliseconds of a duration in Prometheus' form: `90s`, `1h30m`. NaN: it is none. */
+/**
+ * Parses a Prometheus duration, such as `90s` or `1h30m`, into milliseconds. Returns NaN if it is invalid.
+ */
 export const durationMs = (text: string): number => {
   const parts = [...text.matchAll(/(\d+)(ms|[smhdwy])/g)];
   if (parts.length === 0 || parts.map(([whole]) => whole).join('') !== text) return Number.NaN;
   return parts.reduce((total, [, count, unit]) => total + Number(count) * (unitMs[unit ?? ''] ?? 0), 0);
 };
 
-/** A number as PromQL writes it; a duration counts as its seconds. */
+/** Parses a PromQL number. A duration is converted to seconds. */
 export const numberOf = (text: string): number => {
   const lower = text.toLowerCase();
   if (/^[-+]?inf$/.test(lower)) return lower.startsWith('-') ? -Infinity : Infinity;

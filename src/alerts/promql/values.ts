@@ -1,10 +1,13 @@
 /** A metric's name, under `__name__`, and its labels. */
 export type Labels = Readonly<Record<string, string>>;
 
-/** null: the series ended here; its process stopped, or tells of it no more. */
+/**
+ * A point of a series. A null value is a staleness marker: the process stopped, or no longer reports the
+ * series.
+ */
 export type Point = readonly [ms: number, value: number | null];
 
-/** Oldest point first. */
+/** A time series, oldest point first. */
 export type Series = { readonly labels: Labels; readonly points: readonly Point[] };
 
 export type Sample = { readonly labels: Labels; readonly value: number };
@@ -14,11 +17,14 @@ export type EvaluationContext = {
   readonly ms: number;
   /** The series of a metric, by its name. */
   readonly series: (name: string) => Iterable<Series>;
-  /** Prometheus 2 takes a point that is exactly as old as a range, 3 leaves it out. Default: as 3. */
+  /**
+   * Whether a range includes a point exactly at its start, as in Prometheus 2. By default it does not, as in
+   * Prometheus 3.
+   */
   readonly closed?: boolean;
 };
 
-/** A compiled expression. Its kind is known before it is evaluated: one number, or a value for each of some series. */
+/** A compiled expression. Whether it returns a scalar or a vector is known at compile time. */
 export type Query =
   | { readonly kind: 'scalar'; readonly at: (moment: EvaluationContext) => number }
   | { readonly kind: 'vector'; readonly at: (moment: EvaluationContext) => readonly Sample[] };
@@ -34,7 +40,7 @@ export const only = (labels: Labels, names: readonly string[]): Labels =>
 
 export const unnamed = (labels: Labels): Labels => without(labels, ['__name__']);
 
-/** The same text for the same labels, in whatever order they are. */
+/** Returns a key for a label set that is independent of label order. */
 export const labelsKey = (labels: Labels): string =>
   JSON.stringify(Object.entries(labels).sort(([one], [next]) => (one < next ? -1 : 1)));
 

@@ -4,7 +4,9 @@ import type { Alert, Silence } from '../contract.ts';
 
 const text = storableText(1_000);
 
-/** Which alerts are meant: by name, type, severity and any other label. Of several values one must be the alert's. */
+/**
+ * Selects alerts by name, type, severity or any other label. A list of values matches if any of them does.
+ */
 export const matchSchema = z
   .record(z.string().regex(/^\w+$/), z.union([text, z.array(text).min(1)]))
   .describe('Matches by name, type, severity or any other label, each with one value or a list of values.');
@@ -16,7 +18,7 @@ type Matched = Pick<Alert, 'name' | 'labels'>;
 const labelOf = ({ name, labels }: Matched, label: string): string | undefined =>
   label === 'name' ? name : labels[label];
 
-/** An alert that lacks a label matches no value of it. */
+/** Whether an alert matches on all given labels. A missing label is treated as the empty string. */
 export const isMatched = (match: Match, alert: Matched): boolean =>
   Object.entries(match).every(([label, values]) => [values].flat().includes(labelOf(alert, label) ?? ''));
 
@@ -24,13 +26,13 @@ export const isMatched = (match: Match, alert: Matched): boolean =>
 export type Inhibition = {
   readonly by: Match;
   readonly match: Match;
-  /** Labels that both must have, with the same value. */
+  /** Labels that both alerts must have, with the same value. */
   readonly equal: readonly string[];
 };
 
 /**
- * Whether another alert that fires suppresses this one. A label that neither has does not count as equal: an alert
- * about one partner would else suppress all that have no partner (as in Alertmanager, its issue 1727).
+ * Whether another firing alert suppresses this one. A label missing from both does not count as equal;
+ * otherwise an alert without a partner would suppress all others without one (Alertmanager issue 1727).
  */
 export const isInhibited = (
   inhibitions: readonly Inhibition[],

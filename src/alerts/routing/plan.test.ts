@@ -41,7 +41,7 @@ const alertOf = (name: string, labels: Record<string, string> = {}, change: Part
   ...change,
 });
 
-/** Rounds at these minutes over the same alerts; answers who was told, when and why. */
+/** Runs an evaluation at each of the given minutes, and returns who was notified, when and why. */
 const toldAt = (
   minutes: readonly number[],
   alertsAt: (minute: number) => Alert[],

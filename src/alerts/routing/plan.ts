@@ -4,13 +4,16 @@ import type { Alert, Message, Silence } from '../contract.ts';
 import { isInhibited, isMatched } from './matching.ts';
 import { isRouteActive, personOf, type Route, type Routes } from './routes-file.ts';
 
-/** Least time between two messages to one receiver about alerts of one name: what flaps must not flood anybody. */
+/**
+ * Minimum interval between messages to one receiver about one alert name, so that a flapping alert cannot
+ * flood them.
+ */
 const pauseMs = 60_000;
 
 export type Known = {
-  /** Those that somebody may still have to be told of. */
+  /** Alerts that may still need a notification. */
   readonly alerts: readonly Alert[];
-  /** What was said of them so far. */
+  /** The messages created for these alerts so far. */
   readonly messages: readonly Message[];
   readonly silences: readonly Silence[];
 };
@@ -21,9 +24,9 @@ export const isSilenced = (silences: readonly Silence[], alert: Alert, now: Date
   silences.some(({ match, from, until }) => from <= now && now < until && isMatched(match, alert));
 
 /**
- * Decides which messages to send now. Each receiver is notified once when an alert fires and once when it is resolved;
- * again, or somebody else too, only where its route says so and nobody has acknowledged it. Alerts of one name go into
- * one message.
+ * Decides which messages to send now. Each receiver is notified once when an alert fires and once when it is
+ * resolved. An unacknowledged alert is repeated or escalated if its route says so. Alerts with the same name
+ * share a message.
  */
 export const planMessages = (routes: Routes, known: Known, now: Date): Message[] => {
   const due = [...dueOfFiring(routes, known, now), ...dueOfEnded(routes, known)];
@@ -80,8 +83,8 @@ const dueOfFiring = (routes: Routes, { alerts, messages, silences }: Known, now:
 };
 
 /**
- * Those who were notified that an alert fires, and not that it is resolved, on channels that carry such news. Who is no
- * longer in the routes file gets nothing more.
+ * Returns the resolution notices that are due: for receivers that were notified of the firing on a channel
+ * that also carries resolutions. Receivers removed from the routes file are skipped.
  */
 const dueOfEnded = ({ receivers }: Routes, { alerts, messages }: Pick<Known, 'alerts' | 'messages'>): Due[] =>
   alerts

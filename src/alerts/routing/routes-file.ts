@@ -5,24 +5,27 @@ import { durationMs } from '../promql/syntax.ts';
 import { yamlOf } from '../rules/rule-file.ts';
 import { type Inhibition, type Match, matchSchema } from './matching.ts';
 
-/** Where a receiver is told: `slack` and `SLACK_PLANTAO`, the setting that holds the address. */
+/**
+ * A receiver's address on one channel, such as `slack` with `SLACK_PLANTAO`, the setting that contains the
+ * URL.
+ */
 export type Address = { readonly channel: ChannelName; readonly target: string };
 
 type Person = { readonly name: string; readonly addresses: readonly Address[] };
 
-/** People who take turns: each is told for so many days from the start on. */
+/** An on-call rotation. From `start`, each person in turn is on call for `days` days. */
 type Rota = { readonly start: Date; readonly days: number; readonly people: readonly string[] };
 
-/** In São Paulo's time. Hours that end before they begin go over midnight. */
+/** The active hours of a route, in São Paulo time. If `to` is before `from`, they span midnight. */
 type Hours = { readonly days: readonly string[]; readonly from: string; readonly to: string };
 
 export type Route = {
   readonly match: Match;
   readonly tell: string;
   readonly during: Hours | undefined;
-  /** How long after it was told an alert that nobody has taken is told again. */
+  /** Repeat interval for unacknowledged alerts. */
   readonly repeatMs: number | undefined;
-  /** Who is told of it too when nobody takes it for so long. */
+  /** The additional receiver to notify if an alert is still unacknowledged after `afterMs`. */
   readonly escalate: { readonly afterMs: number; readonly to: string } | undefined;
 };
 
@@ -61,7 +64,7 @@ const rota = z.strictObject({
   people: z.array(z.string()).min(1),
 });
 
-/** Not a union: that would say only that neither fits. */
+/** A person or a rotation. A Zod union would report only that neither alternative matches. */
 const receiver = z.record(z.string(), z.unknown()).transform((given, context): Person | Rota => {
   const { success, data, error } = ('people' in given ? rota : person).safeParse(given);
   if (success) return data;
@@ -97,12 +100,12 @@ const fileSchema = z.strictObject({
     .default([]),
 });
 
-/** Where nobody is named: alerts are in the log, in `lastro alerts` and in the portal. */
+/** The default without a routes file. Alerts then appear only in the log, `lastro alerts` and the portal. */
 export const noRoutes: Routes = { receivers: new Map(), routes: [], inhibit: [] };
 
 /**
- * Reads who is told of what.
- * @throws ExpectedError for a file that names someone or something that is not there
+ * Parses and validates a routes file.
+ * @throws ExpectedError if it is invalid, or refers to an unknown receiver or a missing setting
  */
 export const readRoutes = (text: string, file: string, env: NodeJS.ProcessEnv): Routes => {
   const { success, data, error } = fileSchema.safeParse(yamlOf(text, file));
@@ -131,7 +134,7 @@ export const readRoutes = (text: string, file: string, env: NodeJS.ProcessEnv): 
 
 const dayMs = 86_400_000;
 
-/** Who stands behind a receiver's name now: of a rota the one whose turn it is. */
+/** Resolves a receiver to a person. For a rotation, that is the person currently on call. */
 export const personOf = ({ receivers }: Routes, name: string, now: Date): { id: string } & Person => {
   const found = receivers.get(name);
   if (!found) throw new Error(`unknown receiver ${name}`);
@@ -140,7 +143,7 @@ export const personOf = ({ receivers }: Routes, name: string, now: Date): { id: 
   return personOf({ receivers } as Routes, found.people[turn % found.people.length] ?? '', now);
 };
 
-/** Those whom routes tell now of new alerts, each once. */
+/** Returns the distinct receivers of the currently active routes. */
 export const onCall = (routes: Routes, now: Date): { receiver: string; name: string }[] => {
   const named = new Set(
     routes.routes.filter(({ during }) => isRouteActive(during, now)).map(({ tell }) => tell),

@@ -10,15 +10,15 @@ export const activeAlertKey = ({ name, labels }: Pick<ActiveAlert, 'name' | 'lab
 export type Evaluate = (moment: EvaluationContext, known: readonly ActiveAlert[]) => ActiveAlert[];
 
 /**
- * Asks all rules what is wrong, and for how long: pending, firing and over, as Prometheus has it. `known` is what was
- * wrong in the round before, wherever that was asked: a process that takes over goes on with it. A rule that fails keeps
- * what it had, and `failed` is told.
+ * Creates the rule evaluator, with Prometheus' pending and firing states. `known` holds the previous
+ * evaluation's alerts, possibly from another process, so their state survives a failover. If a rule throws,
+ * its alerts are kept and `failed` is called.
  */
 export const openEvaluation = (
   { rules }: RuleSet,
   failed: (rule: string, error: unknown) => void,
 ): Evaluate => {
-  /** Since when troubles are gone that their rules have count on. */
+  /** When each alert's condition cleared, for rules with `keep_firing_for`. */
   const goneSince = new Map<string, number>();
   return (moment, known) =>
     rules.flatMap((rule) => {

@@ -15,7 +15,7 @@ const duration = z
   .transform(durationMs)
   .default(0);
 
-/** A rule file as Prometheus reads it; of each rule, what is needed here: an alert with type and severity. */
+/** A Prometheus rule file, restricted to alerting rules with `type` and `severity` labels. */
 const fileSchema = z.strictObject({
   groups: z.array(
     z.strictObject({
@@ -40,9 +40,9 @@ type Templates = Readonly<Record<string, Template>>;
 export type Rule = {
   readonly name: string;
   readonly query: Vector;
-  /** How long it must last before somebody is told. */
+  /** How long the condition must last before the alert fires (`for`). */
   readonly forMs: number;
-  /** How long it counts on after its end. */
+  /** How long the alert keeps firing after the condition clears (`keep_firing_for`). */
   readonly keepMs: number;
   readonly labels: Templates;
   readonly annotations: Templates;
@@ -50,7 +50,7 @@ export type Rule = {
 
 export type RuleSet = {
   readonly rules: readonly Rule[];
-  /** What the rules read. */
+  /** The metrics that the rules read, with their lookbacks. */
   readonly reach: Lookbacks;
 };
 
@@ -58,8 +58,8 @@ const templates = (texts: Readonly<Record<string, unknown>>): Templates =>
   Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, templateOf(String(text))]));
 
 /**
- * Reads rules in Prometheus' form.
- * @throws ExpectedError naming the rule, for what Prometheus would read and this can't: it would never fire
+ * Parses rules in Prometheus' format.
+ * @throws ExpectedError naming a rule that is invalid or unsupported, since it could never fire
  */
 export const readRules = (text: string, file: string): RuleSet => {
   const { success, data, error } = fileSchema.safeParse(yamlOf(text, file));
@@ -89,7 +89,7 @@ export const readRules = (text: string, file: string): RuleSet => {
   return { rules, reach: maxLookbacks(reaches) };
 };
 
-/** Parses YAML. @throws ExpectedError saying where it is none */
+/** Parses YAML. @throws ExpectedError with the position of a syntax error */
 export const yamlOf = (text: string, file: string): unknown => {
   try {
     return parse(text);
@@ -98,7 +98,7 @@ export const yamlOf = (text: string, file: string): unknown => {
   }
 };
 
-/** Reads a file that a setting names. @throws ExpectedError where it can't be read */
+/** Reads the file named by a setting. @throws ExpectedError if it cannot be read */
 export const readSettingFile = async (setting: string, path: string): Promise<string> => {
   try {
     return await readTextFile(path);

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Labels, Sample } from '../promql/values.ts';
 
-/** Makes a text of the labels and the value of what a rule found. */
+/** Renders a text from the labels and value of a rule's result. */
 export type Template = (sample: Sample) => string;
 
 const short = (value: number): string => String(Number(value.toPrecision(4)));
@@ -29,7 +29,7 @@ const humanDuration = (seconds: number): string => {
   return h ? `${sign}${h}h ${m}m ${s}s` : `${sign}${m}m ${s}s`;
 };
 
-/** Prometheus' functions for people's eyes, with its results. */
+/** Prometheus' `humanize` template functions, with the same output. */
 const formats: Readonly<Record<string, (value: number) => string>> = {
   humanize: (value) => scaled(value, 1_000, ['', 'k', 'M', 'G', 'T', 'P']),
   humanize1024: (value) => scaled(value, 1_024, ['', 'ki', 'Mi', 'Gi', 'Ti', 'Pi']),
@@ -41,9 +41,9 @@ const action = /\{\{\s*(.*?)\s*\}\}/gs;
 const known = /^\$(?:labels\.(\w+)|value(?:\s*\|\s*(\w+)(\s*\|\s*reReplaceAll "\[\.\]" ",")?)?)$/;
 
 /**
- * Reads a template of a rule: `{{ $labels.name }}`, `{{ $value }}`, `{{ $value | humanize }}`, and
- * `{{ $value | humanize | reReplaceAll "[.]" "," }}`, for in Brazil a point parts thousands.
- * @throws ExpectedError for anything else of Go's templates: people would be told it as it stands
+ * Compiles a rule's template. Supports `{{ $labels.name }}`, `{{ $value }}`, `{{ $value | humanize }}`, and
+ * `{{ $value | humanize | reReplaceAll "[.]" "," }}` for Brazil's decimal comma.
+ * @throws ExpectedError for any other Go template syntax, which would appear unrendered in notifications
  */
 export const templateOf = (text: string): Template => {
   for (const [whole, inner = ''] of text.matchAll(action)) {

@@ -3,10 +3,10 @@ import { type Labels, labelsKey, type Sample, type Series } from '../promql/valu
 
 type Kept = { readonly labels: Labels; readonly points: [ms: number, value: number | null][] };
 
-/** What one process told of itself at one time. */
+/** The metric samples of one process at one time. */
 export type Reading = { readonly instance: string; readonly ms: number; readonly samples: readonly Sample[] };
 
-/** Keeps readings in memory for as long as each metric is looked back at. */
+/** Creates an in-memory store that retains each metric for its lookback. */
 export const openHistory = (reach: Lookbacks) => {
   const metrics = new Map<string, Map<string, Kept>>();
   const instances = new Map<string, { lastMs: number; live: Map<string, Kept> }>();
@@ -15,7 +15,7 @@ export const openHistory = (reach: Lookbacks) => {
     points.push([ms, value]);
     const keepMs = reach.get(labels['__name__'] ?? '') ?? 0;
     const first = points.findIndex(([at]) => at > ms - keepMs);
-    // Moved together now and then, not for each point.
+    // Expired points are removed in batches, not on every sample.
     if (first > 20) points.splice(0, first);
   };
   const seriesOf = (labels: Labels): Kept => {
@@ -34,7 +34,10 @@ export const openHistory = (reach: Lookbacks) => {
   };
 
   return {
-    /** Adds a process's reading. What it told before and tells no more has ended. One that came already is left out. */
+    /**
+     * Adds a process's reading, and marks the series missing from it as stale. Duplicate and older readings
+     * are ignored.
+     */
     add: ({ instance, ms, samples }: Reading): void => {
       const known = instances.get(instance);
       if (known && known.lastMs >= ms) return;
@@ -47,7 +50,7 @@ export const openHistory = (reach: Lookbacks) => {
       for (const [key, series] of known?.live ?? []) if (!live.has(key)) push(series, ms, null);
       instances.set(instance, { lastMs: ms, live });
     },
-    /** Ends the series of processes that have told nothing since then. */
+    /** Marks as stale the series of processes that have not reported since `sinceMs`. */
     endSilent: (sinceMs: number, nowMs: number): void => {
       for (const [instance, { lastMs, live }] of instances) {
         if (lastMs >= sinceMs) continue;
@@ -56,7 +59,7 @@ export const openHistory = (reach: Lookbacks) => {
       }
       forget(nowMs);
     },
-    /** Repeats the last values of all other processes, which can't be read now. */
+    /** Carries forward the last values of all other processes, for when their readings are unavailable. */
     hold: (own: string, nowMs: number): void => {
       for (const [instance, known] of instances) {
         if (instance === own) continue;

@@ -3,21 +3,27 @@ import type { Metrics } from '../../platform/metrics.ts';
 import type { Lookbacks } from '../promql/query.ts';
 import type { Sample } from '../promql/values.ts';
 
-/** How long one metric may take to be told. One that asks a database that is away must not keep the others back. */
+/**
+ * Timeout for collecting a metric, so that one that queries an unavailable database does not delay the
+ * others.
+ */
 const longestMs = 4_000;
 
-/** A histogram's values have names of their own, which the library's types leave out. */
+/** A metric value. A histogram's values also have a `metricName`, which the library's types omit. */
 type Value = {
   readonly metricName?: string;
   readonly labels: Readonly<Record<string, string | number | undefined>>;
   readonly value: number;
 };
 
-/** The registry's own name of what rules call a histogram's buckets, sum or count. */
+/** Looks up a registered metric. The `_bucket`, `_sum` and `_count` series resolve to their histogram. */
 const registered = (metrics: Metrics, name: string) =>
   metrics.getSingleMetric(name) ?? metrics.getSingleMetric(name.replace(/_(?:bucket|sum|count)$/, ''));
 
-/** The present values of some metrics of this process. One that can't be told in time is left out. */
+/**
+ * Returns the current values of the named metrics in this process. A metric that fails or times out is
+ * omitted.
+ */
 export const readRegistry = async (
   metrics: Metrics,
   names: Lookbacks,

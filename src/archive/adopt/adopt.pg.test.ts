@@ -22,7 +22,7 @@ let standIn: OrdersStandIn;
 let client: DynamoDBClient;
 let folder: string;
 
-/** An order as an application with one table for everything has it. */
+/** Builds an order item in a single-table design. */
 const order = (id: number, more: Wire = {}): Wire => ({
   pk: { S: `ORDER#${id}` },
   sk: { S: 'METADATA' },

@@ -6,7 +6,9 @@ import { InvalidItemError, rowOrError } from '../table/row-codec.ts';
 
 type Attribute = keyof TableMapping['attributes'];
 
-/** Names that tables have, in Portuguese and English, without case, accents and what stands between words. */
+/**
+ * Patterns of common attribute names in Portuguese and English, matched without case, accents or separators.
+ */
 const knownNames: Readonly<Record<Exclude<Attribute, 'versao'>, RegExp>> = {
   area_id:
     /^(id)?(area|produto|product|department|departamento|unidade|businessunit|tenant)(id|code|sigla)?$/,
@@ -41,7 +43,10 @@ const participantNames = {
   logs_eventos: /^(logs?eventos?|eventos|events|historico|history)$/,
 };
 
-/** Whole words only: `incomplete` must not be taken for a final status. */
+/**
+ * Patterns of common status values. They match whole words, so that `incomplete` is not mistaken for a final
+ * status.
+ */
 const knownStatuses: Readonly<Record<string, RegExp>> = {
   concluida:
     /^(concluid[ao]|complete|completed|done|finished|finalizad[ao]|signed|assinad[ao]|closed|encerrad[ao])$/,
@@ -65,7 +70,7 @@ const count = (counts: Record<string, number>, name: string): void => {
   counts[name] = (Object.hasOwn(counts, name) ? (counts[name] as number) : 0) + 1;
 };
 
-/** Things of one table, told apart by their keys: `ORDER#` with `METADATA`, `ORDER#` with `SIGNER#*`. */
+/** Groups the sampled items by key pattern, such as `ORDER#` with `METADATA`, or `ORDER#` with `SIGNER#*`. */
 const kindsOf = ({ keys: [key, sortKey], sample }: InspectedTable): Kind[] => {
   const kinds = new Map<string, Kind>();
   for (const item of sample) {
@@ -86,7 +91,10 @@ const kindsOf = ({ keys: [key, sortKey], sample }: InspectedTable): Kind[] => {
   return [...kinds.values()];
 };
 
-/** Where most of the items have an attribute of such a name: at the top, or one level down. */
+/**
+ * Finds the path of an attribute that matches the name or pattern. Prefers the exact name, then top-level
+ * over nested paths, then the most frequent.
+ */
 const placeOf = (items: readonly Item[], name: string, pattern: RegExp): string | undefined => {
   const places: Record<string, number> = {};
   for (const item of items) {
@@ -134,10 +142,10 @@ const statusesOf = (items: readonly Item[], place: string): Record<string, strin
   );
 };
 
-/** Where nothing was found: the mapping can be read, and no order is archived by it. */
+/** Placeholder path for an attribute that was not found. The mapping stays valid, but archives no orders. */
 const nowhere = '?';
 
-/** Guesses how the table is to be read as orders. People look at it before it is used. */
+/** Guesses a mapping from the table's items to orders. An operator should review it before use. */
 export const proposeMapping = (table: InspectedTable): TableMapping => {
   const [key, sortKey] = table.keys;
   const kinds = kindsOf(table).map((kind) => ({ ...kind, found: attributesOf(kind.items) }));
@@ -224,17 +232,23 @@ export const assessMapping = (table: InspectedTable, mapping: TableMapping, cuto
     items: table.items,
     sample: table.sample.length,
     mapping,
-    /** Of the sample's orders: how many have which status, and what it is taken for; null: for none, so that it stays. */
+    /**
+     * The number of sampled orders in each status, and the status it maps to. If that is null, the orders are
+     * not archived.
+     */
     statuses: Object.entries(statuses).map(([status, orders]) => {
       const as = mapping.statuses[status] ?? status;
       return { status, orders, as: isKnownStatus(as) ? as : null };
     }),
-    /** Forms in which the dates are written. */
+    /** The date formats found, with their counts. */
     dates,
-    /** What a run would archive of the sample now, and what would stay, by reason. */
+    /**
+     * The number of sampled orders that a run would archive now (`due`), and of those it would skip, by
+     * reason (`stay`).
+     */
     due,
     stay,
-    /** What people should know or decide before a run. */
+    /** Warnings for the operator to review before a run. */
     notes,
   };
 };

@@ -69,7 +69,7 @@ describe('a receipt', () => {
     await archive.run();
     for (const item of items)
       expect(await check(await receiptOf((item.ordem_id as { S: string }).S), item)).toBe('valid');
-    // As the command line writes and reads it.
+    // Round-trip the receipt through JSON, as the command line does.
     const receipt = receiptShape.parse(JSON.parse(JSON.stringify(await receiptOf('o3'))));
     expect(await check(receipt, items[4])).toMatch(/a different order/);
     expect(await check(receipt, order('o3', { versao: { N: '4' } }))).toMatch(/not the version/);
@@ -120,7 +120,7 @@ describe('a delay', () => {
     const before = await receiptOf('o4');
     const compacted = await compactArchive(maintenanceDeps(), { which: 'all' });
     expect(compacted).toMatchObject({ filesBefore: 3, filesAfter: 1 });
-    // They say where their rows lie now.
+    // A new receipt locates its row in the compacted file.
     const after = await receiptOf('o4');
     expect(after.locator).not.toEqual(before.locator);
     expect(after).toMatchObject({ order: before.order, proof: before.proof, statement: before.statement });
@@ -168,7 +168,7 @@ describe('restoring', () => {
     expect(await restore({ orderIds: ['o0'] })).toEqual({ o0: 'there already' });
     expect(await archivedOrder(database.pool, 'o0')).toBeUndefined();
     expect(await archivedOrder(database.pool, 'o2')).toMatchObject({ areaId: 'CRD01' });
-    // One that dies after its put leaves the order marked, too.
+    // The order is marked as restored even if the restore fails right after its put.
     const lost = {
       ...table,
       put: async (item: Item) => {
@@ -179,7 +179,7 @@ describe('restoring', () => {
     const request = { table: 'ordens', orderIds: ['o3'], by: 'ana', keepDays: 30 };
     const dying = Array.fromAsync(restoreOrders({ ...archive.deps, table: lost }, request));
     await expect(dying).rejects.toThrow('lost');
-    // Not archived again at once; later only removed again.
+    // Restored orders are skipped until `keep_until`; after that they are deleted again without a new row.
     expect((await archive.run()).counts).toMatchObject({ restored: 2, archived: 1, removed: 1 });
     expect([...table.items.keys()]).toEqual(['o0', 'o3']);
     await database.pool.query("UPDATE archive_restores SET keep_until = clock_timestamp() - interval '1 s'");
@@ -206,7 +206,7 @@ describe('restoring', () => {
       'A0 2024-05 4',
       'A1 2024-05 4',
     ]);
-    // It changed nothing.
+    // Planning changed nothing.
     expect(table.items.size).toBe(10);
     const areaAges = new Map([['A1', parseAge('20y')]]);
     expect((await archive.run({}, { areaAges })).counts).toMatchObject({ archived: 5, young: 4, batches: 2 });
@@ -253,7 +253,7 @@ describe('erasure', () => {
       },
     }));
   };
-  /** Every byte that the lake and the archive's tables hold. */
+  /** Returns the full contents of the lake and of the archive's database tables, as text. */
   const everything = async (): Promise<string> => {
     let text = '';
     for await (const { key } of archive.lake.store.list(''))
@@ -290,7 +290,7 @@ describe('erasure', () => {
     for (const id of ['o3', 'o4', 'o5']) expect(await check(await receiptOf(id))).toBe('valid');
     await expect(receiptOf('o0')).rejects.toThrow(/not in the archive/);
     await expect(receiptOf('o2')).rejects.toThrow(/not in the archive/);
-    // What was handed out before still proves that it was archived; nothing here can make it again.
+    // A receipt issued before the erasure still verifies, although it can no longer be reissued.
     expect(await check(lost)).toBe('valid');
     const { rows: trail } = await database.pool.query(
       "SELECT acao, recurso, detalhe FROM trilha_auditoria WHERE acao LIKE 'archive.%' ORDER BY sequencia",
@@ -317,7 +317,7 @@ describe('erasure', () => {
       );
     await change({ retentionMonths: 240 });
     const kept = await erase(deps(), request({}));
-    // Those that are in DynamoDB too are named.
+    // Orders that are also still in DynamoDB are reported.
     expect(kept).toMatchObject({
       erasureId: null,
       erased: 0,

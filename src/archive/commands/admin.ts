@@ -29,10 +29,10 @@ import { archivedOrdersTable } from '../table/schema.ts';
 
 type Json = { json?: boolean };
 
-/** Who sits at the terminal, for the audit trail. */
+/** Identifies the local user for the audit trail. */
 export const operator = (): string => `terminal:${localUser()}`;
 
-/** Orders that no run will ever archive as they are. */
+/** Formats the counts of orders that cannot be archived until someone corrects them. */
 const leftText = ({ unknown, unfit, unindexed }: Counts): string[] => {
   const left = [
     ...(unknown > 0 ? [`${unknown} in an unknown status`] : []),
@@ -42,7 +42,7 @@ const leftText = ({ unknown, unfit, unindexed }: Counts): string[] => {
   return left.length > 0 ? [`skipped    ${left.join(', ')}: see docs/archive.md`] : [];
 };
 
-/** `lastro archive status` */
+/** Implements `lastro archive status`. */
 export const statusCommand = (
   context: CliContext,
   { json, check }: Json & { check?: boolean },
@@ -76,7 +76,7 @@ export const statusCommand = (
     if (check && (databaseBehind || holes.length > 0 || lastRun?.state === 'failed')) process.exitCode = 1;
   });
 
-/** `lastro archive receipt ORDER` */
+/** Implements `lastro archive receipt ORDER`. */
 export const receiptCommand = (
   context: CliContext,
   orderId: string,
@@ -102,7 +102,7 @@ const parseJson = (text: string, path: string): unknown => {
   }
 };
 
-/** Items on the command line come as `aws dynamodb get-item` prints them: bytes as base64. */
+/** Parses an item in the output format of `aws dynamodb get-item`, which encodes binary values as base64. */
 const itemFrom = (json: unknown): Item => {
   const typed = (value: unknown): unknown => {
     if (typeof value !== 'object' || value === null) return value;
@@ -157,7 +157,7 @@ const leftOutText = (table: string, count: number): string =>
     ? `1 order archived from table ${table} was left out; --from-table ${table} restores it\n`
     : `${count} orders archived from table ${table} were left out; --from-table ${table} restores them\n`;
 
-/** `lastro archive restore` */
+/** Implements `lastro archive restore`. */
 export const restoreCommand = (context: CliContext, options: RestoreOptions): Promise<void> =>
   withArchive(context, async (archive) => {
     const { order, area, month, fromTable, keepDays } = options;
@@ -193,11 +193,14 @@ export const restoreCommand = (context: CliContext, options: RestoreOptions): Pr
     for (const [otherTable, count] of leftOut) context.stderr.write(leftOutText(otherTable, count));
     const text = Object.entries(counts).map(([outcome, count]) => `${count} ${outcome}`);
     await writeOutput(context, options.json, counts, text.join(', ') || 'nothing to restore');
-    // Of an area, newer versions are what one expects.
+    // Only orders selected by id affect the exit code. In a whole area, some newer versions are expected.
     if (order && (counts.newer || counts['not archived'] || counts['of another table'])) process.exitCode = 1;
   });
 
-/** `lastro archive show ORDER`: every look is in the audit trail; personal data are masked unless a reason is given. */
+/**
+ * Implements `lastro archive show ORDER`. Every access is audited, and personal data is masked unless a
+ * reason is given.
+ */
 export const showCommand = (
   context: CliContext,
   orderId: string,
@@ -222,7 +225,7 @@ export const showCommand = (
     }
   });
 
-/** `lastro archive compact` */
+/** Implements `lastro archive compact`. */
 export const compactCommand = (
   context: CliContext,
   { json, dryRun }: Json & { dryRun?: boolean },
@@ -276,7 +279,7 @@ const areaChange = (options: AreaOptions): AreaChange => {
   };
 };
 
-/** `lastro archive area [ID]` */
+/** Implements `lastro archive area [ID]`. */
 export const areaCommand = (
   context: CliContext,
   areaId: string | undefined,
@@ -316,7 +319,7 @@ export const holdCommand = async (
   await write(context.stderr, `warning: nothing was changed: ${areaId} ${state}\n`);
 };
 
-/** The key set for whoever checks receipts: `lastro archive keys > keys.json`. */
+/** Prints the public keys that verify receipts: `lastro archive keys > keys.json`. */
 export const keysCommand = (context: CliContext): Promise<void> =>
   withArchive(context, async ({ keys }) =>
     write(context.stdout, `${JSON.stringify(publicJwks(keys), null, 2)}\n`),

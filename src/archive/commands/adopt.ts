@@ -10,7 +10,7 @@ import { before, parseAge } from '../eligibility.ts';
 
 export type AdoptOptions = { sample: number; mapping?: string; out?: string; json?: boolean };
 
-/** `lastro archive adopt TABLE`: reads, and changes nothing but the file of `--out`. */
+/** Implements `lastro archive adopt TABLE`. It writes nothing except the `--out` file. */
 export const adoptCommand = async (
   context: CliContext,
   table: string,
@@ -21,7 +21,7 @@ export const adoptCommand = async (
   const cutoff = before(new Date(), parseAge(config.ARCHIVE_OLDER_THAN));
   const chosen = mapping === undefined ? proposeMapping(inspected) : await readMapping(mapping);
   const adoption = assessMapping(inspected, chosen, cutoff);
-  // Never over one that somebody has looked over.
+  // Never overwrite an existing mapping, which an operator may have reviewed.
   if (out !== undefined)
     await writeOutputFile(out, `${JSON.stringify(chosen, null, 2)}\n`, { replace: false }).catch(
       (error: unknown) => {

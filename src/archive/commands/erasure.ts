@@ -33,7 +33,7 @@ const subjectOf = ({ client, order }: EraseOptions): Subject => {
 
 const identifierOf = (text: string): Identifier => {
   const found = parseIdentifier(text);
-  // What was given is somebody's: it is not repeated.
+  // The value is personal data, so the error does not echo it.
   if (!found)
     throw new ExpectedError(
       '--mention: expected a CPF, an e-mail address or a phone number with its area code',
@@ -41,7 +41,7 @@ const identifierOf = (text: string): Identifier => {
   return found;
 };
 
-/** `lastro archive erase` and, with `--dry-run`, who would be found. */
+/** Implements `lastro archive erase`. With `--dry-run` it only reports the matching orders. */
 export const eraseCommand = async (
   context: CliContext,
   options: EraseOptions,
@@ -53,7 +53,7 @@ export const eraseCommand = async (
   if (erased.retained.length + erased.refs.length > 0) process.exitCode = 1;
 };
 
-/** Erases a person from the archive as `erase` does, with what the command line opens. null: nothing was archived yet. */
+/** Calls `erase` with the command line's dependencies. Returns null if nothing has been archived yet. */
 export const eraseArchived = (
   context: CliContext,
   options: EraseOptions,
@@ -125,7 +125,7 @@ type LifecycleOptions = {
   json?: boolean;
 };
 
-/** `lastro archive lifecycle` */
+/** Implements `lastro archive lifecycle`. */
 export const lifecycleCommand = (context: CliContext, options: LifecycleOptions): Promise<void> =>
   withArchive(context, async (archive) => {
     const { coldClass, coldDays, noncurrentDays, reportDays } = options;
@@ -170,7 +170,7 @@ export const lifecycleCommand = (context: CliContext, options: LifecycleOptions)
     }
   });
 
-/** What the archive asks other capabilities. */
+/** The functions that the archive needs from other capabilities. */
 export type ArchivePorts = {
   /** Ids of issued reports that may hold any of these orders. */
   readonly issuedReports: (

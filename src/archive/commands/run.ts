@@ -19,14 +19,14 @@ const requestOf = (
   { olderThan, area, scan }: SelectOptions,
 ): ArchiveRequest => ({
   ...archive.request,
-  // An age that is given on the command line is meant for all: areas' own ages are longer for a reason, and stay.
+  // `--older-than` replaces only the default age. Per-area ages were set deliberately, and still apply.
   ...(olderThan === undefined ? {} : { olderThan: parseAge(olderThan) }),
   areaId: area,
   scan,
   signal: context.signal,
 });
 
-/** `lastro archive plan` */
+/** Implements `lastro archive plan`. */
 export const planCommand = (
   context: CliContext,
   options: SelectOptions & { readPrice?: number; writePrice?: number },
@@ -62,13 +62,13 @@ ${unknown.length > 0 ? `  in a status that is neither final nor open: ${unknown.
 
 export type RunOptions = SelectOptions & {
   dryRun?: boolean;
-  /** Hours. */
+  /** Hours that verified orders stay in DynamoDB before they are deleted. */
   removeAfter?: number;
   compact?: boolean;
   check?: boolean;
 };
 
-/** `lastro archive run` */
+/** Implements `lastro archive run`. */
 export const runCommand = async (context: CliContext, options: RunOptions): Promise<void> => {
   if (options.dryRun) return planCommand(context, options);
   await withArchive(context, async (archive) => {
@@ -95,7 +95,7 @@ export const runCommand = async (context: CliContext, options: RunOptions): Prom
   });
 };
 
-/** @throws ExpectedError naming the windows that stay holes */
+/** Checks that the ledger has no holes. @throws ExpectedError naming the windows that are still holes */
 const requireNoHoles = async ({ pool, lake, request: { table } }: OpenedArchive): Promise<void> => {
   const { holes } = await archiveStatus({ db: pool, lake }, table);
   if (holes.length === 0) return;

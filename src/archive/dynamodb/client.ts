@@ -31,29 +31,29 @@ import {
 export type DynamoDbOptions = {
   readonly table: string;
   readonly region: string;
-  /** In place of AWS: a local stand-in. */
+  /** Endpoint of a local emulator to use instead of AWS. */
   readonly endpoint?: string;
-  /** Longest wait for one answer. */
+  /** Timeout of one request. */
   readonly timeoutMs?: number;
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string };
-  /** How a table that others shaped is read. */
+  /** The mapping for a table with a non-standard schema. */
   readonly mapping?: TableMapping | undefined;
 };
 
-/** Of the contract's table. */
+/** The partition key of the standard orders table. */
 const ownKey = { name: 'ordem_id', type: 'S' };
 
 const indexName = 'por_area_data';
 const throttled = ['ProvisionedThroughputExceededException', 'ThrottlingException', 'RequestLimitExceeded'];
 
 type Items = Record<string, SdkValue>[] | undefined;
-// The SDK's values have one member more, for types that it does not know; `canonicalItem` refuses such a value.
+// The SDK's value type has an extra member for unknown types; `canonicalItem` rejects such values.
 export const rawItems = (items: Items): Item[] => (items ?? []) as unknown as Item[];
 const wire = (item: Item): Record<string, SdkValue> => item as unknown as Record<string, SdkValue>;
 const unitsOf = (consumed: { CapacityUnits?: number | undefined } | undefined, least = 0.5): number =>
   consumed?.CapacityUnits ?? least;
 
-/** The SDK's client, and what says in plain words why a call failed. */
+/** Creates the SDK client, and a wrapper (`known`) that translates its failures into the archive's errors. */
 export const openClient = (options: DynamoDbOptions) => {
   const client = new DynamoDBClient({
     region: options.region,
@@ -70,8 +70,8 @@ export const openClient = (options: DynamoDbOptions) => {
 };
 
 /**
- * The table in Amazon DynamoDB, or in a stand-in of it. The SDK does not try again by itself: retries are the
- * archive's own (`throttling.ts`), so that it slows down where it is throttled.
+ * Opens the orders table in Amazon DynamoDB or an emulator. The SDK's retries are disabled: `throttling.ts`
+ * retries instead, so that it can slow down when throttled.
  */
 export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; close: () => void } => {
   const { client, known } = openClient(options);
@@ -104,7 +104,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
       items.push(...found);
       units += answer.ConsumedCapacity?.[0]?.CapacityUnits ?? found.length;
       const left = answer.UnprocessedKeys?.[TableName]?.Keys ?? [];
-      // An answer without one item and with all keys left is a throttled one.
+      // A response with no items and with unprocessed keys means that the read was throttled.
       if (found.length === 0 && left.length > 0)
         throw new ThrottledError(`reads of ${TableName} are throttled`);
       keys = left;
@@ -210,7 +210,7 @@ const describe = async (
   };
 };
 
-/** Partition key, and sort key where there is one. */
+/** Returns the table's partition key, followed by its sort key if it has one. */
 export const keysOf = (table: TableDescription | undefined): { name: string; type: string }[] =>
   (table?.KeySchema ?? []).map(({ AttributeName: name = '' }) => ({
     name,
@@ -267,7 +267,7 @@ const translated = (error: unknown, { table, region, endpoint }: DynamoDbOptions
     return new ThrottledError(`${where} is throttled: ${error.message}`);
   }
   const words = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-  // Without a status the request did not arrive, or its answer did not.
+  // No HTTP status means that the request or its response was lost.
   const status = error instanceof DynamoDBServiceException ? (error.$metadata.httpStatusCode ?? 0) : 0;
   const isConflict =
     error instanceof DynamoDBServiceException && error.name === 'TransactionConflictException';

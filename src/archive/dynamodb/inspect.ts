@@ -6,7 +6,7 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { type DynamoDbOptions, keysOf, openClient, rawItems } from './client.ts';
 
-/** Parts of the table that the sample is taken from. */
+/** Number of scan segments that the sample is drawn from. */
 const parts = 8;
 
 /** Reads the table's definition and some of its items, spread over it. Changes nothing. @throws OrdersTableError */
@@ -28,12 +28,12 @@ export const inspectTable = async (options: DynamoDbOptions, size: number) => {
         keys: keysOf(Table),
         /** DynamoDB's own count, up to six hours old. */
         items: Table?.ItemCount ?? 0,
-        /** By which attribute DynamoDB deletes items; null: by none; undefined: it does not say. */
+        /** The TTL attribute; null if TTL is disabled, undefined if that could not be determined. */
         ttl: await client.send(new DescribeTimeToLiveCommand({ TableName })).then(
           ({ TimeToLiveDescription: ttl }) =>
             ttl?.TimeToLiveStatus === 'ENABLED' ? (ttl.AttributeName ?? null) : null,
           (error: unknown) => {
-            // A stand-in does not know the question, and a role may not be allowed to ask it.
+            // An emulator may not implement this call, and the IAM role may not allow it.
             if (error instanceof DynamoDBServiceException) return undefined;
             throw error;
           },
@@ -46,5 +46,5 @@ export const inspectTable = async (options: DynamoDbOptions, size: number) => {
   }
 };
 
-/** What a table that nobody has told us of says of itself. */
+/** The definition of a table with an unknown schema, and a sample of its items. */
 export type InspectedTable = Awaited<ReturnType<typeof inspectTable>>;

@@ -1,10 +1,9 @@
 import type { Attributes, AttributeValue } from './item.ts';
 
 /**
- * The bytes that DynamoDB counts for an item, which capacity and storage are billed by ("DynamoDB item sizes and
- * formats" in its Developer Guide): names and texts in UTF-8, a byte for each two significant digits of a number and
- * one more (and one for a minus), a byte for a boolean or null; 3 for a list or map and 1 for each entry in it. Of
- * numbers the guide says "approximately".
+ * Returns an item's size as DynamoDB bills it ("DynamoDB item sizes and formats" in the Developer Guide).
+ * Names and strings count in UTF-8. A number takes approximately one byte per two significant digits, plus
+ * one, plus one if negative. A boolean or null takes one byte; a list or map takes three, plus one per entry.
  */
 export const itemBytes = (map: Attributes): number => {
   let bytes = 0;

@@ -3,8 +3,8 @@ import { sortKeys } from '../../shared/canonical-json.ts';
 import { isPlainText, memberOf, quoteText } from '../quote.ts';
 
 /**
- * A value as DynamoDB writes it on the wire. Numbers are text with up to 38 digits. A union of its own, because the
- * SDK's has a member for types that it does not know, which would have to be handled at each place.
+ * A value in DynamoDB's wire format. Numbers are strings of up to 38 digits. The SDK's type is not used
+ * because its member for unknown types would have to be handled everywhere.
  */
 export type AttributeValue =
   | { readonly S: string }
@@ -18,7 +18,10 @@ export type AttributeValue =
   | { readonly NS: readonly string[] }
   | { readonly BS: readonly Uint8Array[] };
 
-/** The types that nearly every value has: reading all of them is quicker than asking for each whether it is there. */
+/**
+ * The most common value types, as optional fields. Destructuring them all is faster than an `in` test for
+ * each.
+ */
 export type Frequent = {
   readonly S?: string;
   readonly N?: string;
@@ -28,12 +31,12 @@ export type Frequent = {
 
 export type Attributes = { readonly [name: string]: AttributeValue };
 
-/** An order as DynamoDB holds it. */
+/** An order as a DynamoDB item. */
 export type Item = Attributes;
 
 /**
- * Sets an attribute of a map under any name: assigned, `__proto__` would be lost. (Maps without a prototype would take it,
- * and are five times slower to fill.)
+ * Sets an attribute of any name, including `__proto__`, which plain assignment would lose. Prototype-less
+ * objects would accept it too, but are five times slower to fill.
  */
 export const setAttribute = (
   map: Record<string, AttributeValue>,
@@ -44,7 +47,7 @@ export const setAttribute = (
   else Object.defineProperty(map, name, { value, writable: true, enumerable: true, configurable: true });
 };
 
-/** The text by which a value is found: of a string, of a number, or of the only member of a set. */
+/** Returns the text of a string, a number or a single-member set; undefined for other values. */
 export const textOf = (value: AttributeValue | undefined): string | undefined => {
   if (value === undefined) return undefined;
   if ('S' in value) return value.S;
@@ -54,9 +57,9 @@ export const textOf = (value: AttributeValue | undefined): string | undefined =>
 };
 
 /**
- * One text for equal items: names sorted by UTF-16 code unit, sets sorted, each value under its type. Maps and sets
- * have no order in DynamoDB, so an item read twice may come in two orders. It shares no code with the rows of the
- * lake (table/row-codec.ts) but the quoting of text, so that a fault there shows as another hash.
+ * Serialises an item canonically: names sorted by UTF-16 code unit, sets sorted, each value tagged with its
+ * type. DynamoDB does not order maps or sets. Apart from string quoting, this shares no code with
+ * table/row-codec.ts, so that a bug there causes a hash mismatch.
  */
 export const canonicalItem = (map: Attributes): string => {
   const names = sortKeys(Object.keys(map));
@@ -69,16 +72,18 @@ export const canonicalItem = (map: Attributes): string => {
   return `${text}}`;
 };
 
-/** Of a SHA-256. */
+/** Length of a SHA-256 hash. */
 export const hashBytes = 32;
 
-/** SHA-256 of the order as its table has it, as 64 hexadecimal digits: what `hash_versao` holds. */
+/** Returns the hex SHA-256 of the order as stored in DynamoDB. This is the value of `hash_versao`. */
 export const itemHash = (item: Item): string => hash('sha256', canonicalItem(storedItem(item)), 'hex');
 
-/** Under it an order of a table that others shaped says what was renamed and added; see `asOrder`. */
+/** The attribute in which a mapped order records its renamed and added attributes; see `asOrder`. */
 export const mark = '_original';
 
-/** An order as its table has it: itself, unless the table was shaped by others. */
+/**
+ * Reverses the table mapping, and returns the item as stored in DynamoDB. An unmapped item is returned as is.
+ */
 export const storedItem = (item: Item): Item => (item[mark] === undefined ? item : storedMap(item));
 
 const storedMap = (map: Attributes): Attributes => {

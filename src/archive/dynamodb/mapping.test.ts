@@ -7,7 +7,7 @@ import { InvalidItemError, itemOf, rowOf } from '../table/row-codec.ts';
 import { canonicalItem, type Item, itemHash, storedItem } from './item.ts';
 import { asOrder, keyOf, type TableMapping } from './mapping.ts';
 
-/** One table for all things of an application, with its own names, dates and statuses. */
+/** A mapping for a single-table design with its own attribute names, date formats and statuses. */
 const mapping: TableMapping = {
   key: { name: 'pk', type: 'S', prefix: 'ORDER#' },
   sortKey: { name: 'sk', value: 'ORDER#{id}' },
@@ -79,7 +79,7 @@ describe('an item of a table that others shaped', () => {
     ['1714979289010', '2024-05-06T07:08:09.010Z'],
     ['2024-05-06 04:08:09', '2024-05-06T07:08:09.000Z'],
     ['2024-05-06T04:08:09.123', '2024-05-06T07:08:09.123Z'],
-    // Summer time began at midnight, which that day did not have.
+    // Daylight saving time began that day, so it had no midnight.
     ['2018-11-04', '2018-11-04T03:00:00.000Z'],
     ['03/11/2018', '2018-11-03T03:00:00.000Z'],
     ['05/11/2018 00:00', '2018-11-05T02:00:00.000Z'],

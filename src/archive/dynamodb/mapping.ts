@@ -4,14 +4,17 @@ import { readTextFile } from '../../platform/files/text-file.ts';
 import { instantOf } from '../table/row-codec.ts';
 import { type Attributes, type AttributeValue, type Item, mark, setAttribute, textOf } from './item.ts';
 
-/** Where the table has what: the name of an attribute, a path into maps (`cliente.id`), or `=CRD01`: the same for all. */
+/** The source of a value: an attribute name, a path into maps (`cliente.id`), or a constant (`=CRD01`). */
 const place = z.string().min(1);
 
-/** How a table that others shaped is read as orders of the contract. Written by `lastro archive adopt`. */
+/** Maps a table with a non-standard schema to standard orders. `lastro archive adopt` generates it. */
 const mappingShape = z.strictObject({
-  /** The partition key; `prefix` stands before the order's id, in a table that has other things too: `ORDER#`. */
+  /** The partition key. In a single-table design, `prefix` precedes the order id, as in `ORDER#`. */
   key: z.strictObject({ name: z.string(), type: z.enum(['S', 'N']), prefix: z.string().default('') }),
-  /** `value` is an order's, with `{id}` for its id: `METADATA`, `ORDER#{id}`. Absent: the table has no sort key. */
+  /**
+   * The sort key, if the table has one. `value` is its value for orders, with `{id}` for the order id:
+   * `METADATA`, `ORDER#{id}`.
+   */
   sortKey: z.strictObject({ name: z.string(), value: z.string() }).optional(),
   attributes: z.strictObject({
     area_id: place,
@@ -25,10 +28,10 @@ const mappingShape = z.strictObject({
     metadados: place.optional(),
     notificacoes: place.optional(),
     logs_eventos: place.optional(),
-    /** Only where every write raises it. */
+    /** The version counter. Map it only if every write increments it. */
     versao: place.optional(),
   }),
-  /** Of each participant. */
+  /** The attributes of each participant entry. */
   participant: z
     .strictObject({
       cliente_participante_id: place,
@@ -37,9 +40,9 @@ const mappingShape = z.strictObject({
       logs_eventos: place.optional(),
     })
     .optional(),
-  /** The contract's status for each of the table's. */
+  /** Maps the table's status values to the standard ones. */
   statuses: z.record(z.string(), z.string()).default({}),
-  /** Of dates without one. */
+  /** The time zone assumed for dates that have no offset. */
   timeZone: z
     .string()
     .refine(
@@ -51,7 +54,7 @@ const mappingShape = z.strictObject({
 
 export type TableMapping = z.output<typeof mappingShape>;
 
-/** @throws ExpectedError */
+/** Reads a mapping file. @throws ExpectedError if it is unreadable or invalid */
 export const readMapping = async (path: string): Promise<TableMapping> => {
   try {
     return mappingShape.parse(JSON.parse(await readTextFile(path)));
@@ -73,10 +76,13 @@ export const keyOf = ({ key, sortKey }: TableMapping, orderId: string): Item => 
 };
 
 const sortValueOf = ({ value }: { readonly value: string }, orderId: string): string =>
-  // A function: `$&` in an id is no pattern.
+  // A replacer function keeps `$&` in an id from being treated as a pattern.
   value.replaceAll('{id}', () => orderId);
 
-/** Columns of texts and instants: what the table has may be of another type or form, and is kept beside them. */
+/**
+ * Attributes that are converted to standard strings or timestamps. If the original differs in type or format,
+ * it is kept too.
+ */
 const converted = new Set([
   'ordem_id',
   'area_id',
@@ -88,13 +94,13 @@ const converted = new Set([
   'status_ordem',
 ]);
 
-/** Names that mean something to the archive: an attribute that has one by chance gets another. */
+/** Attribute names reserved by the archive. An unrelated attribute with such a name is renamed. */
 const orderNames = ['ordem_id', ...Object.keys(mappingShape.shape.attributes.shape)];
 const participantNames = ['cliente_participante_id', 'papel', 'metadados', 'logs_eventos'];
 
 /**
- * An item of the table as an order of the contract; null: it is something else. It says itself how it was, so that
- * `storedItem` gives it back without the mapping, which may have changed by then.
+ * Maps an item to a standard order, or returns null if it is not an order. The result records its own
+ * renames, so `storedItem` can reverse them even if the mapping has changed since.
  */
 export const asOrder = (item: Item, mapping: TableMapping): Item | null => {
   const { key, sortKey, participant, statuses, timeZone } = mapping;
@@ -125,15 +131,15 @@ const markOf = (names: Attributes, added: readonly string[]): AttributeValue => 
 });
 
 type Renaming = {
-  /** Where the map has what the contract names. */
+  /** The source path of each standard attribute. */
   readonly places: Readonly<Record<string, string | undefined>>;
   readonly names: readonly string[];
   readonly convert: (name: string, text: string) => string;
 };
 
 /**
- * A map with the contract's names. What is converted, or lies deeper, is added to what the map has; all else only gets
- * another name. Both are noted under `mark`.
+ * Gives a map the standard attribute names. Converted and nested values are added as new attributes; the
+ * others are only renamed. Both changes are recorded under `mark`.
  */
 const renamed = (map: Attributes, { places, names, convert }: Renaming): Attributes => {
   const moved = new Map<string, string>();
@@ -161,7 +167,10 @@ const renamed = (map: Attributes, { places, names, convert }: Renaming): Attribu
   return result;
 };
 
-/** The attribute of this name; what `=` stands before; else what lies at the path. */
+/**
+ * Resolves a mapping path: as a literal attribute name, else as a `=constant`, else as a dotted path into
+ * maps.
+ */
 export const valueAt = (map: Attributes, path: string): AttributeValue | undefined => {
   if (Object.hasOwn(map, path)) return map[path];
   if (path.startsWith('=')) return { S: path.slice(1) };
@@ -172,7 +181,7 @@ export const valueAt = (map: Attributes, path: string): AttributeValue | undefin
     : undefined;
 };
 
-/** Forms of instants that tables have, by what they look like. */
+/** The supported timestamp formats other than ISO 8601, each with its pattern and parser. */
 const forms: readonly (readonly [
   name: string,
   shape: RegExp,
@@ -192,11 +201,11 @@ const forms: readonly (readonly [
   ],
 ];
 
-/** The name of the form that an instant is written in; undefined: nobody can read it. */
+/** Returns the name of a timestamp's format, or undefined if it is not supported. */
 export const formOf = (text: string): string | undefined =>
   instantOf(text) ? 'ISO 8601' : forms.find(([, shape]) => shape.test(text))?.[0];
 
-/** An instant in any of the forms as ISO 8601; one that is so already stays as it is. */
+/** Converts a timestamp in any supported format to ISO 8601. ISO 8601 input is returned unchanged. */
 const instantText = (text: string, timeZone: string): string | undefined => {
   if (instantOf(text)) return text;
   for (const [, shape, read] of forms) {
@@ -209,7 +218,9 @@ const instantText = (text: string, timeZone: string): string | undefined => {
 
 const clocks = new Map<string, Intl.DateTimeFormat>();
 
-/** What a clock in the zone shows, as if it were UTC. Sweden writes dates as ISO 8601 does. */
+/**
+ * Returns the wall-clock time in a zone, as if it were UTC. The Swedish locale formats dates like ISO 8601.
+ */
 const clockIn = (timeZone: string, at: number): number => {
   const clock =
     clocks.get(timeZone) ??
@@ -218,13 +229,14 @@ const clockIn = (timeZone: string, at: number): number => {
   return Date.parse(`${clock.format(at).replace(' ', 'T')}Z`);
 };
 
-/** The instant at which a clock in the zone shows a time. */
+/** Converts a wall-clock time in a zone to epoch milliseconds. */
 const localInstant = (text: string, timeZone: string): number => {
   const shown = Date.parse(`${text}Z`);
-  // A day that its month lacks would be one of the next.
+  // Reject a day that the month does not have, which would roll over into the next month.
   if (Number.isNaN(shown) || !new Date(shown).toISOString().startsWith(text.slice(0, 10))) return Number.NaN;
   const offsetAt = (at: number): number => clockIn(timeZone, at) - Math.floor(at / 1_000) * 1_000;
-  // Where the clock changes in between, one of the two holds; of a time that it leaves out neither does.
+  // Near a daylight saving change, try the offsets before and after it. For a skipped time neither fits, and
+  // the earlier one is used.
   const offsets = [shown - 86_400_000, shown + 86_400_000].map(offsetAt);
   const right = offsets.find((offset) => offsetAt(shown - offset) === offset);
   return shown - (right ?? (offsets[0] as number));

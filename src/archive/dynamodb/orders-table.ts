@@ -1,29 +1,35 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type Attributes, type AttributeValue, type Item, storedItem } from './item.ts';
 
-/** What `plan` and the selection know of the table before they read it. Counts are DynamoDB's own, up to six hours old. */
+/** Table metadata for planning and selection. The counts are DynamoDB's own, and up to six hours old. */
 export type TableFacts = {
   readonly name: string;
   readonly items: number;
   readonly bytes: number;
-  /** The index by area and creation, where there is one; `whole`: it holds all that the choice of due orders needs. */
+  /**
+   * The index by area and creation date, if any. `whole` means that it projects all attributes needed to
+   * select due orders.
+   */
   readonly index: { readonly whole: boolean; readonly items: number } | null;
 };
 
-/** Where a page ended: opaque, plain JSON. */
+/** An opaque, JSON-serialisable pagination cursor. */
 export type PagePosition = Record<string, { S: string }>;
 
 export type PageRequest =
-  /** The whole table in `of` parts that can be read side by side. Consistent. */
+  /** A strongly consistent scan of one of `of` parallel segments. */
   | { readonly kind: 'scan'; readonly segment: number; readonly of: number; readonly from?: PagePosition }
-  /** An area's orders in order of creation, from the index: a moment old, and perhaps without all attributes. */
+  /**
+   * An index query for an area's orders by creation date. It is eventually consistent, and may lack
+   * attributes.
+   */
   | {
       readonly kind: 'area';
       readonly areaId: string;
       readonly createdBefore: string;
       readonly from?: PagePosition;
     }
-  /** The next order of the index after the last one of `after`: how areas are found without reading them. */
+  /** The first index entry after the key `after`, used to list areas without reading all their orders. */
   | { readonly kind: 'next area'; readonly after?: PagePosition };
 
 export type Page = {
@@ -34,27 +40,32 @@ export type Page = {
 };
 
 export type Removal =
-  /** It was exactly as the condition says; `old` is what was removed. */
+  /** The condition held, and `old` is the deleted item. */
   | { readonly outcome: 'removed'; readonly old: Item; readonly units: number }
-  /** `repeated`: not at the first try, so that an earlier one may have removed it. */
+  /**
+   * The order does not exist. `repeated` marks a retry, in which case an earlier attempt may have deleted it.
+   */
   | { readonly outcome: 'absent'; readonly units: number; readonly repeated?: boolean }
   | { readonly outcome: 'changed'; readonly found: Item; readonly units: number };
 
-/** The table of orders in DynamoDB, as the archive uses it. Every method may be repeated. */
+/** The archive's interface to the DynamoDB orders table. Every method is safe to retry. */
 export type OrdersTable = {
-  /** @throws OrdersTableError where there is no such table */
+  /** Returns the table's metadata. @throws OrdersTableError if the table does not exist */
   readonly describe: () => Promise<TableFacts>;
   readonly page: (request: PageRequest) => Promise<Page>;
-  /** The orders as they are now (consistent), absent ones left out; at most 100. */
+  /** Reads up to 100 orders with strong consistency. Missing orders are omitted. */
   readonly get: (ids: readonly string[]) => Promise<Page>;
   readonly remove: (orderId: string, condition: Condition) => Promise<Removal>;
-  /** Puts an order where none of its id is. `taken`: there is one, as it is now. */
+  /**
+   * Writes an order unless its id exists. In that case the outcome is `taken`, and `found` is the existing
+   * item.
+   */
   readonly put: (
     item: Item,
   ) => Promise<{ readonly outcome: 'put' | 'taken'; readonly found?: Item; readonly units: number }>;
 };
 
-/** DynamoDB asks to be called less. */
+/** DynamoDB throttled a request. */
 export class ThrottledError extends Error {
   constructor(message: string) {
     super(message);
@@ -62,7 +73,7 @@ export class ThrottledError extends Error {
   }
 }
 
-/** DynamoDB refuses, or cannot be reached: then `transient`, and asking again may help. */
+/** DynamoDB rejected a request or was unreachable. If `transient` is set, a retry may succeed. */
 export class OrdersTableError extends ExpectedError {
   readonly transient: boolean;
 
@@ -79,28 +90,32 @@ export type Condition = {
   readonly values: Attributes;
 };
 
-/** DynamoDB takes 300 operators and functions in an expression; a clause is one, and an AND another. */
+/** DynamoDB allows 300 operators and functions per expression. Each clause uses one, and each AND another. */
 const maxClauses = 140;
 
-/** First what every write changes, so that it is there also where not all fit. */
+/**
+ * The attributes that every write changes. They come first, so that a truncated condition still includes
+ * them.
+ */
 const first = ['versao', 'data_atualizacao', 'status_ordem'];
 
 /**
- * A condition that holds only while the order is the archived version: each attribute equals the archived one
- * (DynamoDB compares lists, maps and sets by value), and none of the `known` names that it lacks has appeared. `versao`
- * alone would not do: an order that was deleted and made again begins to count anew.
+ * Builds a condition that holds only while the order equals the archived version: each attribute has the
+ * archived value (DynamoDB compares lists, maps and sets by value), and no missing `known` attribute has
+ * appeared. `versao` alone is not enough, because it restarts when an order is deleted and recreated.
  *
- * DynamoDB has no condition for "no further attribute". Where `versao` is there every write raises it, so the answer
- * is complete. Without it, a write that only adds an attribute of a name never seen and leaves `data_atualizacao`
- * alone is not excluded; `run/delete.ts` compares what was removed and puts it back.
- * @returns null where the order cannot be proven unchanged: no `versao`, and more attributes than a condition holds
+ * DynamoDB has no condition for "no other attributes". That is harmless if the order has `versao`, which
+ * every write increments. Otherwise a write that only adds an unknown attribute, without changing
+ * `data_atualizacao`, passes the condition; `run/delete.ts` then detects the difference in the deleted item
+ * and restores it.
+ * @returns null if the order has no `versao` and more attributes than a condition can hold
  */
 export const unchangedCondition = (item: Item, known: Iterable<string> = []): Condition | null => {
   const stored = storedItem(item);
   const names = Object.keys(stored);
   const rank = (name: string): number => (first.indexOf(name) + first.length + 1) % (first.length + 1);
   names.sort((one, other) => rank(one) - rank(other));
-  // Of a table that others shaped the version may have any name, and so be among those left out.
+  // In a mapped table the version attribute can have any name, so truncation could drop it.
   if (names.length > maxClauses && (stored !== item || item.versao === undefined)) return null;
   const placeholders: Record<string, string> = {};
   const values: Record<string, AttributeValue> = {};

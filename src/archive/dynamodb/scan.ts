@@ -1,41 +1,41 @@
 import { type Item, textOf } from './item.ts';
 import type { OrdersTable, PagePosition, TableFacts } from './orders-table.ts';
 
-/** Where each part of a scan has come; null: to its end. */
+/** The cursor of each scan segment; null if the segment is finished. */
 export type ScanPosition = readonly (PagePosition | 'start' | null)[];
 
 export type Selected = {
-  /** As they are now: read consistently. */
+  /** The current items, read with strong consistency. */
   readonly items: readonly Item[];
-  /** Of a scan: where to go on when everything up to here is archived. */
+  /** For a scan, the position to resume from once all items so far are archived. */
   readonly position?: ScanPosition;
 };
 
 export type SelectRequest = {
   readonly facts: TableFacts;
-  /** Orders made after this cannot be old enough. */
+  /** Orders created after this time are too recent to archive. */
   readonly createdBefore: Date;
-  /** Parts of a scan, read side by side. */
+  /** Number of parallel scan segments. */
   readonly segments: number;
   /** Where an earlier scan stopped. */
   readonly from?: ScanPosition | undefined;
-  /** Only this area. */
+  /** Limits the selection to this area. */
   readonly areaId?: string | undefined;
-  /** Whether an order as the index shows it is to be read; the index may be a moment behind. */
+  /** Whether to fetch an order, judged by its index entry, which may be slightly stale. */
   readonly isWanted: (item: Item) => boolean;
   readonly signal?: AbortSignal | undefined;
 };
 
 /**
- * About how many orders the index lacks, since they have no area or no date of creation: by it they are never seen.
- * DynamoDB counts items each six hours.
+ * Estimates how many orders are missing from the index because they have no area or creation date. A run that
+ * uses the index never sees them. DynamoDB updates its counts every six hours.
  */
 export const unindexedOf = ({ items, index }: TableFacts): number =>
   index ? Math.max(0, items - index.items) : 0;
 
 /**
- * Every order that may be due, read consistently: by the index `por_area_data` where the table has it (area by area, in
- * order of creation), else by a scan of the whole table in parallel parts.
+ * Yields every order that may be due, read with strong consistency. Uses the `por_area_data` index if the
+ * table has it (by area, then creation date), and otherwise a parallel scan.
  */
 export const selectOrders = (table: OrdersTable, request: SelectRequest): AsyncGenerator<Selected> =>
   request.facts.index ? fromIndex(table, request) : fromScan(table, request);
@@ -93,10 +93,13 @@ async function* fromIndex(table: OrdersTable, request: SelectRequest): AsyncGene
   }
 }
 
-/** After every instant and id that there can be. */
+/** A string that sorts after every possible timestamp and id. */
 const last = '\u{10ffff}';
 
-/** The areas of the index, each found by one read: the first order behind the last possible one of the area before. */
+/**
+ * Lists the areas in the index with one read each, by seeking past the last possible key of the previous
+ * area.
+ */
 export async function* areasOf(table: OrdersTable): AsyncGenerator<string> {
   const seen = new Set<string>();
   let after: PagePosition | undefined;
@@ -104,7 +107,8 @@ export async function* areasOf(table: OrdersTable): AsyncGenerator<string> {
     const page = await table.page({ kind: 'next area', after });
     const areaId = textOf(page.items[0]?.area_id);
     if (areaId === undefined && !page.next) return;
-    // An empty page is not the end. If the service does not jump, every order is read, and areas still come once.
+    // An empty page is not the end. If the service ignores the seek, every order is read, but each area is
+    // still yielded once.
     if (areaId !== undefined && !seen.has(areaId)) {
       seen.add(areaId);
       yield areaId;

@@ -2,9 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type OrdersTable, OrdersTableError, ThrottledError } from './orders-table.ts';
 
 export type Pace = {
-  /** Read units a second, at most. */
+  /** Maximum read units per second. */
   readonly readUnits: number;
-  /** Write units a second, at most. */
+  /** Maximum write units per second. */
   readonly writeUnits: number;
 };
 
@@ -14,20 +14,21 @@ export type RetryDeps = {
   readonly now?: () => number;
   readonly random?: () => number;
   readonly signal?: AbortSignal;
-  /** Tries of one call in all. Default 8: about half a minute. */
+  /** Maximum attempts per call. The default of 8 takes about half a minute. */
   readonly tries?: number;
   readonly notice?: (message: string) => void;
 };
 
 /**
- * The cap of one kind of units. Spending is known only from the answer, so it is paid for before the next call. Where
- * DynamoDB throttles, the live table is short of capacity: the rate is halved, and grows back a little with each answer.
+ * A rate limiter for read or write units. A call's cost is known only from its response, so it delays the
+ * next call. Throttling means that the live table is short of capacity: the rate is then halved, and recovers
+ * slightly with each success.
  */
 const openMeter = (cap: number, now: () => number, sleep: (ms: number) => Promise<void>) => {
   let rate = cap;
   let paidAt = now();
   return {
-    /** Waits until what was spent before is within the rate. */
+    /** Waits until the units consumed so far fit the rate. */
     wait: async (): Promise<void> => {
       const ms = paidAt - now();
       if (ms > 0) await sleep(ms);
@@ -44,8 +45,9 @@ const openMeter = (cap: number, now: () => number, sleep: (ms: number) => Promis
 };
 
 /**
- * The table, called no faster than `pace` and again where it throttles or does not answer. What is repeated may have
- * been done already: `remove` and `put` then find that, and their callers tell it from another's doing.
+ * Wraps the table with the rate limits in `pace`, and retries throttled and transient failures. A failed
+ * attempt may have taken effect, so callers of `remove` and `put` must distinguish that from another writer's
+ * change.
  */
 export const withRetries = (table: OrdersTable, pace: Pace, deps: RetryDeps = {}): OrdersTable => {
   const { signal, random = Math.random, tries = 8, now = () => performance.now() } = deps;

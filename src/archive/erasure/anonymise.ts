@@ -5,14 +5,13 @@ export const anonymousId = 'anonimizado';
 
 type Clean = ((text: string) => string) & { readonly clientId?: string | undefined };
 
-/** Attributes by which the model counts and finds orders: they are no free text. */
+/** Structural attributes that are used to count and find orders. They contain no free text. */
 const plain = ['ordem_id', 'area_id', 'data_criacao', 'data_atualizacao', 'status_ordem', 'versao', 'regras'];
 const fixed = ['ordem_id', 'area_id', 'data_criacao', 'data_atualizacao', 'status_ordem'];
 
 /**
- * The order without the person: their id and what else identifies them is replaced wherever it stands in a text; of
- * their entry as participant, and of the whole order where they requested it, only what the model needs to count orders
- * stays.
+ * Anonymises a person in an order. Their id and other identifiers are replaced in all text. Their participant
+ * entry, or the whole order if they requested it, is reduced to the attributes needed for counting orders.
  */
 export const anonymous = (item: Item, clientId: string | undefined, finder: Finder): Item => {
   const clean = cleaner(clientId, finder);
@@ -27,7 +26,7 @@ export const anonymous = (item: Item, clientId: string | undefined, finder: Find
   return kept;
 };
 
-/** The order of others with every mention of the person replaced; nothing else changes. */
+/** Replaces every mention of the person in another client's order, and changes nothing else. */
 export const withoutMentions = (item: Item, finder: Finder): Item => {
   const clean = cleaner(undefined, finder);
   const kept: Record<string, AttributeValue> = {};
@@ -68,11 +67,11 @@ const withoutPerson = (
   return withoutText(participants, clean);
 };
 
-/** Every text cleaned, at any depth, names too. */
+/** Applies `clean` recursively to all strings and attribute names. */
 const withoutText = (value: AttributeValue, clean: Clean): AttributeValue => {
   if ('S' in value) return { S: clean(value.S) };
   if ('SS' in value) return { SS: [...new Set(value.SS.map(clean))] };
-  // A number that is the person's id can't become a text: the value does.
+  // A number cannot hold the replacement text, so one that equals the person's id becomes a string.
   if ('N' in value) return value.N === clean.clientId ? { S: anonymousId } : value;
   if ('NS' in value && value.NS.some((each) => each === clean.clientId))
     return { SS: value.NS.map((each) => (each === clean.clientId ? anonymousId : each)) };

@@ -33,17 +33,20 @@ import { type Retained, retainedBy, rulesByArea } from './retention.ts';
 export type EraseDeps = MaintenanceDeps &
   PurgeDeps & {
     readonly clock: () => Date;
-    /** Which of these orders are in DynamoDB still: the order service has to erase them there. */
+    /** Returns those of the orders that are still in DynamoDB, where the order service must erase them. */
     readonly liveOrders: (orderIds: readonly string[]) => Promise<readonly string[]>;
-    /** Ids of issued reports that may hold any of these orders: they are named, so that people can withdraw them. */
+    /**
+     * Returns the ids of issued reports that may contain any of these orders, so that operators can withdraw
+     * them.
+     */
     readonly issuedReports?: (orders: readonly FoundOrder[]) => Promise<readonly string[]>;
-    /** Called at each named point; what it throws ends the erasure as a crash would. */
+    /** Test hook called at each named point. If it throws, the erasure stops as in a crash. */
     readonly failpoint?: (point: 'before-erase' | 'after-erase') => void | Promise<void>;
   };
 
 export type EraseRequest = {
   readonly subject: Subject;
-  /** By what else the person is known: found in free text, besides what stands in the person's own entries. */
+  /** Further identifiers to search for in free text, besides those in the person's participant entries. */
   readonly known?: readonly Identifier[];
   /** `anonymise` keeps the rows, without the person; `erase` removes orders that the person requested. */
   readonly mode: 'erase' | 'anonymise';
@@ -53,7 +56,10 @@ export type EraseRequest = {
   readonly dryRun?: boolean;
 };
 
-/** A mention of the person in an order of others, and what became of it. `kept`: a retention or hold, or it is a number. */
+/**
+ * A mention of the person in another client's order. It is `kept` if a retention period or hold applies, or
+ * if it is stored as a number.
+ */
 export type ReportedMention = {
   readonly orderId: string;
   readonly areaId: string;
@@ -92,9 +98,9 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     const none = {
       erasureId: null,
       found: orders,
-      /** In other people's orders. */
+      /** Mentions of the person in other people's orders. */
       mentions: reportedMentions(mentioned, null),
-      /** If not empty, nothing was erased. */
+      /** Orders under a retention period or legal hold. If there are any, nothing was erased. */
       retained,
       erased: 0,
       anonymised: 0,
@@ -173,8 +179,9 @@ const commitErasure = async (
 export type Erased = Awaited<ReturnType<typeof erase>>;
 
 /**
- * A batch that is not proven yet, of whatever table in DynamoDB, would be read back with rows that an erasure has changed,
- * and be rejected. What is committed after the basis was loaded is in files that are not written anew.
+ * Refuses an erasure while any table has an unverified batch, whose verification would fail on the changed
+ * rows. Batches committed after the erasure loaded its snapshot are safe, because their files are not
+ * rewritten.
  */
 const requireProven = async ({ pool }: EraseDeps): Promise<void> => {
   const { rows } = await pool.query<{ id: string; source: string }>(
@@ -188,7 +195,7 @@ const requireProven = async ({ pool }: EraseDeps): Promise<void> => {
   );
 };
 
-/** The access log: who looked for whom, also where nothing came of it. */
+/** Records an erasure request in the audit trail, even if it changed nothing. */
 const note = (
   db: Db,
   { by, mode, reference }: EraseRequest,
@@ -198,7 +205,10 @@ const note = (
 ): Promise<void> =>
   recordAudit(db, { at, by, action: `archive.${mode}`, resource, detail: { reference, ...detail } });
 
-/** The trail is kept for years and cannot be erased: it names no person. */
+/**
+ * Hashes the subject for the audit trail, which is kept for years, cannot be erased, and so must not name a
+ * person.
+ */
 const subjectKey = (subject: Subject): string =>
   `subject:${createHash('sha256').update(JSON.stringify(subject)).digest('hex').slice(0, 16)}`;
 
@@ -255,7 +265,7 @@ const rewriteFile = async (
       const isMentioned = !role && versions.has(rowKey(row));
       stager ??= openStage(session.folder, row.area_id, monthOf(row.data_criacao).from);
       if (!role && !isMentioned) stager.add(stagedOrder(row, row.hash_versao, row.arquivado_em));
-      // Of an order that others requested only the person leaves, whatever was asked.
+      // An order that someone else requested is only anonymised, even in `erase` mode.
       else if (!isMentioned && mode === 'erase' && role !== 'participant') erased++;
       else {
         const whole = itemOf(row);

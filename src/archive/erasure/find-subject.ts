@@ -5,7 +5,7 @@ import { rowsOfFile } from '../table/reader.ts';
 import { instantOf, itemOf } from '../table/row-codec.ts';
 import { type Identifier, identifiersOf, type Mention, openFinder } from './pii-scan.ts';
 
-/** Whom an erasure is about: a client as requester or participant, or single orders. */
+/** The subject of an erasure: a client, as requester or participant, or specific orders. */
 export type Subject = { readonly clientId: string } | { readonly orderIds: readonly string[] };
 
 export type FoundOrder = {
@@ -15,11 +15,11 @@ export type FoundOrder = {
   readonly createdAt: Date;
   readonly updatedAt: Date;
   readonly hash: string;
-  /** Data file that holds it. */
+  /** Path of the data file that contains the order. */
   readonly path: string;
 };
 
-/** An order of others that mentions the person. */
+/** Another client's order that mentions the person. */
 export type MentionedOrder = FoundOrder & { readonly mentions: readonly Mention[] };
 
 export const roleOf = (row: ArchivedRow, subject: Subject): 'requester' | 'participant' | 'named' | null => {
@@ -39,9 +39,9 @@ const foundOrder = (row: ArchivedRow, item: Item, role: FoundOrder['role'], path
 });
 
 /**
- * Every archived order of the subject; and those of others that mention the person, by identifiers that stand in the
- * person's own entries or are given. Files whose bounds exclude named orders are not read for these; mentions may be
- * anywhere.
+ * Finds the subject's archived orders, and other orders that mention the person by a given identifier or one
+ * from their participant entries. A search by order id prunes files by their bounds; a search for mentions
+ * reads all files.
  */
 export const findSubject = async (
   { lake }: { readonly lake: Lake },
@@ -83,7 +83,7 @@ export const findSubject = async (
       }
     }
   }
-  /** The table's, by location. */
+  /** The table's data files, by path. */
   const files = new Map(plan.files.map((each) => [each.file.path, each]));
   return { orders, mentioned, finder, files };
 };

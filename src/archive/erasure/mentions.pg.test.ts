@@ -37,7 +37,10 @@ const deps = () => ({
   liveOrders: async () => [],
 });
 
-/** One order in which Maria takes part, with her CPF; others' orders that mention it, and one that does not. */
+/**
+ * Archives one order with Maria and her CPF as a participant, three others that mention the CPF, and one that
+ * does not.
+ */
 const archiveMentions = async (): Promise<void> => {
   table.set(
     order('dela', {
@@ -87,7 +90,7 @@ describe('an erasure', () => {
       [...list].sort((one, other) => (one.orderId < other.orderId ? -1 : 1));
     const dry = await erase(deps(), request({ dryRun: true }));
     expect(byOrder(dry.mentions)).toEqual(told('found'));
-    // By what is given, where the person has no entry that says it.
+    // A person without a participant entry is found by the identifiers given in the request.
     const known = [parseIdentifier('529.982.247-25')].flatMap((one) => one ?? []);
     const given = await erase(deps(), request({ subject: { clientId: 'joana' }, known, dryRun: true }));
     expect(given).toMatchObject({ found: [], mentions: [{ orderId: 'outra', where: 'metadados.nota' }] });

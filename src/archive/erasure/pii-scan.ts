@@ -2,14 +2,17 @@ import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { type Attributes, type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 
-/** By what a person is found in free text: digits of a CPF or of a Brazilian phone (without 55), or an address in lower case. */
+/**
+ * An identifier to search for in free text: the digits of a CPF or of a Brazilian phone number (without 55),
+ * or a lower-case e-mail address.
+ */
 export type Identifier = { readonly kind: 'cpf' | 'email' | 'phone'; readonly value: string };
 
 export type Mention = {
-  /** Names from the order down: `metadados.nota`, `logs_eventos.2.texto`. */
+  /** Attribute path within the order, such as `metadados.nota` or `logs_eventos.2.texto`. */
   readonly where: string;
   readonly kind: Identifier['kind'];
-  /** A number cannot hold another text in its place: it is found, and stays. */
+  /** Whether the mention is stored as a number. Such a mention is reported but not replaced. */
   readonly isNumber: boolean;
 };
 
@@ -17,7 +20,7 @@ const emailShape = /^[\w.%+-]+@[\w-]+(?:\.[\w-]+)+$/;
 const phoneShape = /^(?:\+?55)?[1-9]\d{9,10}$/;
 const phoneName = /fone|phone|tel|cel|whats/i;
 
-/** What somebody writes as a CPF, an e-mail address or a phone with its area code; null: none of them. */
+/** Parses a CPF, an e-mail address or a phone number with its area code. Returns null for anything else. */
 export const parseIdentifier = (text: string): Identifier | null => {
   const plain = text.trim();
   if (emailShape.test(plain)) return { kind: 'email', value: plain.toLowerCase() };
@@ -30,8 +33,8 @@ const nationalDigits = (digits: string): string =>
   digits.replace(/^\+?55(?=\d{10,11}$)/, '').replace('+', '');
 
 /**
- * The identifiers that a person's own entry among the participants holds, at any depth: whole texts that are a CPF or
- * an address, and phones under a name that says so (ten digits alone may be anything).
+ * Collects identifiers from the person's participant entry, at any depth: values that are a CPF or an e-mail
+ * address, and phone numbers in attributes named like a phone (ten digits alone could be anything).
  */
 export const identifiersOf = (item: Item, clientId: string): Identifier[] => {
   const found: Identifier[] = [];
@@ -55,7 +58,10 @@ export type Finder = ReturnType<typeof openFinder>;
 
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** As people write them; the pattern without its edges for JSON text, where the letter of an escape may stand before. */
+/**
+ * Returns a pattern for an identifier's usual spellings. It has no boundaries, so that it also matches in
+ * JSON text, where an escape's letter may precede it.
+ */
 const bodyOf = ({ kind, value }: Identifier): string => {
   if (kind === 'email') return escaped(value);
   const [one, two, three, four] = [value.slice(0, 3), value.slice(3, 6), value.slice(6, 9), value.slice(9)];
@@ -70,7 +76,7 @@ const edges: Record<Identifier['kind'], readonly [string, string]> = {
   email: ['(?<![\\w.%+-])', '(?![\\w-]|\\.\\w)'],
 };
 
-/** Finds who these identifiers are of, in any order. */
+/** Creates a finder that locates and replaces these identifiers in orders. */
 export const openFinder = (identifiers: readonly Identifier[]) => {
   const each = [...new Map(identifiers.map((one) => [`${one.kind} ${one.value}`, one])).values()].map(
     (one) => {
@@ -84,7 +90,7 @@ export const openFinder = (identifiers: readonly Identifier[]) => {
   ];
   return {
     count: each.length,
-    /** Quick, and never false for a row that mentions one of them. */
+    /** A fast prefilter on a row, with no false negatives. */
     mayMention: (row: ArchivedRow): boolean =>
       either !== null &&
       Object.values(row).some((value) =>
@@ -117,7 +123,7 @@ const mentionsIn = (
     else if ('M' in value) found.push(...mentionsIn(value.M, kindsIn, `${where}.`));
   };
   for (const name of Object.keys(map)) {
-    // A name that is a mention itself must not be told.
+    // An attribute name that is itself a mention is masked in the reported path.
     const isPerson = kindsIn(name).length > 0;
     const where = `${path}${isPerson ? '*' : name}`;
     if (isPerson) note(name, where);

@@ -23,14 +23,17 @@ import type { PurgeCopies } from './copies.ts';
 
 export type PurgeDeps = {
   readonly journal: Journal;
-  /** Absent if the store keeps no versions and has no replicas. */
+  /** Purges old object versions and replicas. Absent if the store has neither. */
   readonly purgeCopies?: PurgeCopies | undefined;
 };
 
-/** No commit takes this long from its first manifest to its end. */
+/** Upper bound on the duration of a commit, from writing its first manifest. */
 const commitMs = 6 * 3_600_000;
 
-/** Neither a writer's wrong clock nor a retention that another engine set may keep an erased person's snapshot. */
+/**
+ * Expires all snapshots but the current one. Neither a writer's wrong clock nor a retention set by another
+ * engine may preserve erased data.
+ */
 const allButCurrent: ExpireOptions = { olderThan: new Date(8.64e15), keepLast: 1, ignoreMainRetention: true };
 
 /**
@@ -107,11 +110,15 @@ export const dropLookup = async (db: Db): Promise<void> => {
     await catalog.swap(name, { from, to: null });
 };
 
-/** The lookup holds hashes of the person's ids. The folders of earlier lookups, left by a kill or a restore, go too. */
+/**
+ * Drops and rebuilds the lookup table, which holds hashes of the person's ids. Also deletes the folders of
+ * earlier lookup tables that a crash or restore left behind.
+ */
 const rebuildLookup = async (tools: FencedDeps): Promise<void> => {
   const { lake } = tools;
   const prefix = folderPrefixOf(orderLookupTable);
-  // Listed first: a run on another DynamoDB table may create the next lookup right after the drop.
+  // List before dropping: a run on another DynamoDB table may create the next lookup table right after the
+  // drop.
   const keys = await Array.fromAsync(lake.store.list(prefix), ({ key }) => key);
   await dropLookup(tools.pool);
   await deleteFiles(lake, prefix, keys);

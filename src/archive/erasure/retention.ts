@@ -7,7 +7,10 @@ import { type AreaRules, listAreas } from '../journal/area-rules.ts';
 export const retentionLegalBasis =
   'LGPD (Lei 13.709/2018), art. 16, I: kept to comply with a legal or regulatory obligation of the controller';
 
-/** Why an order may not be erased now. `until`: the first day on which it may; null: while the hold stands. */
+/**
+ * Why an order may not be erased yet. `until` is the first day on which it may be, or null under a legal
+ * hold.
+ */
 export type Retained = {
   readonly orderId: string;
   readonly areaId: string;
@@ -15,7 +18,10 @@ export type Retained = {
   readonly until: string | null;
 };
 
-/** Null where nothing keeps the order. A legal hold comes before a retention that ends. */
+/**
+ * Returns why an order must be retained, or null if it may be erased. A legal hold takes precedence over a
+ * retention period.
+ */
 export const retainedBy = (
   rules: AreaRules | undefined,
   order: { readonly orderId: string; readonly areaId: string; readonly updatedAt: Date },
@@ -32,7 +38,7 @@ export const retainedBy = (
     };
   }
   if (rules?.retentionMonths == null) return null;
-  // Counted from the order's last update, as its age is.
+  // Retention starts at the order's last update, like the archiving age.
   const end = addMonths(order.updatedAt, rules.retentionMonths);
   if (end <= now) return null;
   const until = end.toISOString().slice(0, 10);
@@ -48,13 +54,13 @@ export const rulesByArea = async (db: Db): Promise<ReadonlyMap<string, AreaRules
   new Map((await listAreas(db)).map((rules) => [rules.areaId, rules]));
 
 export type AreaChange = {
-  /** Null takes the area's own value away. */
+  /** The area's archiving age. Null resets it to the default. */
   readonly olderThan?: string | null | undefined;
   readonly retentionMonths?: number | null | undefined;
   readonly hold?: { readonly reason: string } | null | undefined;
 };
 
-/** Changes an area's rules, and says so in the audit trail. */
+/** Changes an area's rules, and records the change in the audit trail. */
 export const changeArea = async (
   tx: Tx,
   areaId: string,
@@ -62,7 +68,7 @@ export const changeArea = async (
   { by, now }: { by: string; now: Date },
 ): Promise<void> => {
   const { olderThan, retentionMonths, hold } = change;
-  // JSON leaves out what is undefined, and the row keeps that.
+  // JSON omits undefined values, so those columns keep their current values.
   const columns = {
     older_than: olderThan,
     retention_months: retentionMonths,

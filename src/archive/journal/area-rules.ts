@@ -11,7 +11,7 @@ export type AreaRules = {
 
 type AreaRow = Omit<AreaRules, 'hold'> & { reason: string | null; since: Date | null; by: string | null };
 
-/** Areas that have rules of their own, by id. */
+/** Lists the areas that have their own rules, sorted by id. */
 export const listAreas = async (db: Db): Promise<AreaRules[]> => {
   const { rows } = await db.query<AreaRow>(
     `SELECT area_id AS "areaId", older_than AS "olderThan", retention_months AS "retentionMonths", hold_reason AS reason,

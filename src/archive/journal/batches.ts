@@ -27,7 +27,7 @@ const columns = `batch_id AS "batchId", run_id AS "runId", interval_id AS "inter
   month::timestamp AT TIME ZONE 'UTC' AS month, state, orders, bytes::float8 AS bytes, files, archived_at AS "archivedAt", root,
   statement, published_key AS "publishedKey", remove_after AS "removeAfter"`;
 
-/** Batches on which something is left to do, oldest first. */
+/** Returns the unfinished batches of a source, oldest first. */
 export const openBatches = async (db: Db, source: string): Promise<Batch[]> => {
   const { rows } = await db.query<Batch>(
     `SELECT ${columns} FROM archive_batches WHERE source = $1 AND state IN ('committed', 'verified') ORDER BY archived_at, batch_id`,
@@ -48,8 +48,8 @@ export type NewBatch = Omit<Batch, 'state' | 'root' | 'statement' | 'publishedKe
 };
 
 /**
- * Records a batch with its receipts, in the transaction of its commit in the lake.
- * @throws FenceLostError; a unique violation where a version is archived already
+ * Records a batch and its receipts, in the transaction of its lake commit.
+ * @throws FenceLostError; a unique violation if a version is already archived
  */
 export const insertBatch = async (
   tx: Tx,
@@ -86,7 +86,7 @@ export type Proven = {
   removeAfter: Date;
 };
 
-/** From here on the batch's orders may be removed. */
+/** Marks a batch as verified, which allows its orders to be deleted from DynamoDB. */
 export const markVerified = async (tx: Tx, fence: Fence, batchId: string, proven: Proven): Promise<void> => {
   await assertFence(tx, fence);
   await tx.query(
@@ -96,7 +96,10 @@ export const markVerified = async (tx: Tx, fence: Fence, batchId: string, proven
   );
 };
 
-/** The batch's rows have left the table; its receipts go, so that the orders can be archived again. */
+/**
+ * Marks a batch as rejected after its rows were removed from the lake. Deletes its receipts, so that the
+ * orders can be archived again.
+ */
 export const rejectBatch = async (tx: Tx, fence: Fence, batchId: string, detail: unknown): Promise<void> => {
   await assertFence(tx, fence);
   await tx.query('DELETE FROM archive_receipts WHERE batch_id = $1', [batchId]);
@@ -106,7 +109,9 @@ export const rejectBatch = async (tx: Tx, fence: Fence, batchId: string, detail:
   );
 };
 
-/** Notes, before they are removed, which orders are about to be: an order that is then gone was removed by us. */
+/**
+ * Records the intent to delete orders, so that one found missing after a crash is attributed to the archive.
+ */
 export const markRemoving = async (
   tx: Tx,
   fence: Fence,
@@ -146,12 +151,12 @@ export const finishBatch = async (tx: Tx, fence: Fence, batchId: string): Promis
   if (rows[0]) await addJournalEntry(tx, finishedEntry.kind, rows[0]);
 };
 
-/** Of an order that exists still: what was decided of it, or was about to be. */
+/** The outcomes that are reset to `pending` if the order is found in DynamoDB again. */
 const formerOutcomes: readonly Outcome[] = ['removing', 'removed', 'gone', 'changed', 'unprovable'];
 
 /**
- * The same version is in the live table again (restored, or made again as it was), or in a table that was restored from
- * it under another name: to be removed again, from `source`.
+ * Reopens the deletion of archived versions that are in DynamoDB again: restored, recreated identically, or
+ * in a copy of the table. They will be deleted from `source`.
  */
 export const reopenRemoval = async (
   tx: Tx,

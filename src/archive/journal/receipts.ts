@@ -5,27 +5,30 @@ import type { StagedOrders } from '../run/staging.ts';
 
 export type Outcome = 'pending' | 'removing' | 'removed' | 'gone' | 'changed' | 'unprovable' | 'erased';
 
-/** Orders whose removal has no outcome yet. */
+/** The outcomes of orders whose deletion is not finished. */
 export const openOutcomes: readonly Outcome[] = ['pending', 'removing'];
 
 export const saltBytes = 16;
 
 /**
- * The receipts of a batch as PostgreSQL has them, by position: in blocks of bytes, since a batch has up to 100,000. Of
- * an order that was erased the id is null, and its hash and salt are zeros.
+ * A batch's receipts, indexed by position. They are packed into buffers, since a batch has up to 100,000. An
+ * erased order has a null id, and zeros as its hash and salt.
  */
 export type Receipts = {
   readonly count: number;
   readonly ids: readonly (string | null)[];
-  /** 32 bytes each. */
+  /** Merkle leaves and version hashes, 32 bytes per order each. */
   readonly leaves: Buffer;
   readonly hashes: Buffer;
-  /** 16 bytes each. */
+  /** Salts, 16 bytes per order. */
   readonly salts: Buffer;
   readonly outcomes: readonly Outcome[];
 };
 
-/** All receipts of a batch. @throws Error where positions are missing: then somebody else deleted rows */
+/**
+ * Loads all receipts of a batch. @throws Error if positions are missing, which means that rows were deleted
+ * externally
+ */
 export const receiptsOf = async (db: Db, batchId: string): Promise<Receipts> => {
   const { rows } = await db.query<Receipts & { last: number }>(
     `SELECT count(*)::int AS count, coalesce(max(position), -1) AS last,
@@ -51,13 +54,13 @@ export type NewReceipts = {
   readonly leaves: Buffer;
 };
 
-/** Some tens of thousands in a statement: its parameters are copied a few times. */
+/** Rows per INSERT. The limit bounds memory, since the parameters are copied several times. */
 const rowsAtOnce = 20_000;
 
 /**
- * Records a batch's receipts. The hashes go in one parameter that PostgreSQL cuts up: as arrays of bytes each would be
- * written as text by itself.
- * @throws a unique violation where a version is archived already
+ * Inserts a batch's receipts. The hashes are sent as one binary parameter that PostgreSQL splits, because the
+ * elements of a bytea array would each be encoded as text.
+ * @throws a unique violation if a version is already archived
  */
 export const insertReceipts = async (
   tx: Tx,
@@ -88,7 +91,7 @@ export const insertReceipts = async (
 
 export type Move = { readonly position: number; readonly outcome: Outcome };
 
-/** Moves receipts of a batch to new outcomes: those that are at one of `from`; the others stay as they are. */
+/** Updates the outcomes of a batch's receipts, but only of those whose current outcome is in `from`. */
 export const moveReceipts = async (
   db: Db,
   batchId: string,
@@ -128,20 +131,23 @@ export type KnownVersion = {
   readonly position: number;
   readonly hash: string;
   readonly outcome: Outcome;
-  /** The table that it was last archived from. */
+  /** The DynamoDB table that the version was last archived from. */
   readonly source: string;
 };
 
 const listed = 'ARRAY(SELECT json_array_elements_text($1::json))';
 
-/** Versions of these orders that are archived, and until when an order that was put back stays. */
+/**
+ * Returns the archived versions of these orders, and the time until which each restored order stays in
+ * DynamoDB.
+ */
 export const knownVersions = async (
   db: Db,
   orderIds: readonly string[],
 ): Promise<{ versions: Map<string, KnownVersion[]>; keptUntil: Map<string, Date> }> => {
   const versions = new Map<string, KnownVersion[]>();
   if (orderIds.length === 0) return { versions, keptUntil: new Map() };
-  // One text of JSON: a list would be quoted id by id.
+  // Send the ids as one JSON string; the driver would quote an array element by element.
   const ids = [JSON.stringify(orderIds)];
   const asked = db.query<{ ordem_id: string; keep_until: Date }>(
     `SELECT ordem_id, keep_until FROM archive_restores WHERE ordem_id = ANY (${listed})`,

@@ -5,48 +5,53 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { ScanPosition } from '../dynamodb/scan.ts';
 import { monthOf } from '../eligibility.ts';
 
-/** What `lastro archive run --json` prints, before anything is done. */
+/** Returns zeroed run counters, in the shape that `lastro archive run --json` prints. */
 export const noCounts = () => ({
   /** Orders read from DynamoDB. */
   read: 0,
-  /** Of them: in an open status, in one that nobody knows. */
+  /** Orders skipped because their status is open, or unknown. */
   open: 0,
   unknown: 0,
-  /** About so many have no area or no date of creation, and are not in the index that was read: nobody looked at them. */
+  /**
+   * Estimated orders that were never read, because they have no area or creation date and so are missing from
+   * the index.
+   */
   unindexed: 0,
-  /** Of those that were read: too young, not fit for the table, put back lately, waiting for their removal. */
+  /** Orders skipped because they are too recent, invalid, recently restored, or awaiting deletion. */
   young: 0,
   unfit: 0,
   restored: 0,
   waiting: 0,
-  /** Versions put into the lake and proven there. */
+  /** Versions written to the lake and verified. */
   archived: 0,
-  /** Archived before as the same version, and in the table again. */
+  /** Orders found in DynamoDB again in a version that was already archived. */
   again: 0,
   batches: 0,
   bytes: 0,
   removed: 0,
-  /** Removed by somebody else before. */
+  /** Orders that someone else had already deleted. */
   gone: 0,
-  /** Changed since they were read: they stay, and are archived again. */
+  /** Orders that changed after they were read. They stay in DynamoDB and are archived again. */
   changed: 0,
-  /** Without a version number and with too many attributes to prove that they are unchanged: they stay. */
+  /**
+   * Orders left in DynamoDB because they have no version and too many attributes for a conditional delete.
+   */
   unprovable: 0,
   seconds: 0,
 });
 
 export type Counts = ReturnType<typeof noCounts>;
 
-/** In the ledger, and the kind of its runs. */
+/** The archive's pipeline name in the ledger, and its run kind. */
 export const pipeline = 'archive';
 
-/** What batches, scans and runs are about. */
+/** Returns the source name of a DynamoDB table, as used by batches, scans and runs. */
 export const sourceOf = (table: string): string => `dynamodb:${table}`;
 
-/** The opposite. */
+/** Returns the table name in a source name; the inverse of `sourceOf`. */
 export const tableOf = (source: string): string => source.slice(sourceOf('').length);
 
-/** What the ledger calls the orders of an area. */
+/** Returns the ledger source name for one area of a table. */
 export const ledgerSource = (table: string, areaId: string): string => `${sourceOf(table)} ${areaId}`;
 
 export type ArchiveRun = Pick<LeasedRun, 'runId' | 'fence' | 'at'> & { readonly table: string };
@@ -66,7 +71,10 @@ export const startWindow = async (
   return restartWindow(tx, run, interval);
 };
 
-/** Begins a run of an interval, whatever state it is in. @throws ExpectedError where another run has it */
+/**
+ * Starts a ledger interval, reopening or refilling it first if necessary. @throws ExpectedError if another
+ * run holds it
+ */
 export const restartWindow = async (
   tx: Tx,
   run: ArchiveRun,
@@ -81,7 +89,7 @@ export const restartWindow = async (
   return id;
 };
 
-/** Where a scan of this table stopped, if one did. */
+/** Returns the saved position of an interrupted scan of this table, if any. */
 export const readScan = async (db: Db, table: string): Promise<ScanPosition | undefined> => {
   const { rows } = await db.query<{ segments: ScanPosition }>(
     'SELECT segments FROM archive_scans WHERE source = $1',
@@ -90,7 +98,7 @@ export const readScan = async (db: Db, table: string): Promise<ScanPosition | un
   return rows[0]?.segments;
 };
 
-/** Null: the scan came to its end. */
+/** Saves a scan's position, or deletes it if the scan has finished (null). */
 export const saveScan = async (db: Db, table: string, position: ScanPosition | null): Promise<void> => {
   if (position === null || position.every((each) => each === null)) {
     await db.query('DELETE FROM archive_scans WHERE source = $1', [sourceOf(table)]);
@@ -103,7 +111,7 @@ export const saveScan = async (db: Db, table: string, position: ScanPosition | n
   );
 };
 
-/** Plans the months between others in which nothing was due: without a window they look as if nobody had read them. */
+/** Plans windows for the intermediate months in which nothing was due, so that they do not appear as gaps. */
 const planEmptyMonths = async (tx: Tx, run: ArchiveRun): Promise<void> => {
   for (const { source, from, to } of await findGaps(tx, { pipeline })) {
     if (!source.startsWith(ledgerSource(run.table, ''))) continue;

@@ -10,11 +10,11 @@ export type ArchivedVersion = {
   readonly archivedAt: Date;
   readonly outcome: string;
   readonly outcomeAt: Date | null;
-  /** Removed from DynamoDB, by us or by others, and not put back since. */
+  /** Whether the order was deleted from DynamoDB, by the archive or anyone else, and not restored since. */
   readonly isAway: boolean;
 };
 
-/** The archived versions of an order, newest first; of proven batches only. */
+/** Returns an order's archived versions in verified batches, newest first. */
 export const versionsOf = async (db: Db, orderId: string): Promise<ArchivedVersion[]> => {
   const { rows } = await db.query<ArchivedVersion>(
     `SELECT r.batch_id AS "batchId", r.position, r.ordem_id AS "orderId", encode(r.version_hash, 'hex') AS hash, b.area_id AS "areaId",
@@ -29,7 +29,10 @@ export const versionsOf = async (db: Db, orderId: string): Promise<ArchivedVersi
   return rows;
 };
 
-/** For those who look for an order that is not in the live table: where it is, unless it was put back. */
+/**
+ * Returns the area and archiving time of an order that was moved out of DynamoDB. Undefined if it never was,
+ * or was restored.
+ */
 export const archivedOrder = async (
   db: Db,
   orderId: string,

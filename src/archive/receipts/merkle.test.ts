@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { leafHash, merkleProof, merkleRoot, rootFromProof } from './merkle.ts';
 
-/** Leaves and roots that implementations of RFC 6962 (Certificate Transparency) share. */
+/** Standard test vectors of RFC 6962 (Certificate Transparency) implementations. */
 const data = ['', '00', '10', '2021', '3031', '40414243', '5051525354555657'].map((hex) =>
   Buffer.from(hex, 'hex').toString('latin1'),
 );

@@ -1,8 +1,9 @@
 import { hash } from 'node:crypto';
 
 /**
- * Merkle trees as in RFC 6962 (section 2.1): a leaf is hashed behind a 0 byte and a node behind a 1 byte, so that no
- * node can be taken for a leaf; a list that is not a power of two is split at the largest one below its length.
+ * Hashes a Merkle leaf as in RFC 6962, section 2.1. Leaves are prefixed with a 0 byte and inner nodes with a
+ * 1 byte, so that they cannot be confused. The tree splits a list at the largest power of two below its
+ * length.
  */
 
 export const leafHash = (data: string): Buffer => hash('sha256', `\0${data}`, 'buffer');
@@ -17,8 +18,8 @@ const size = 32;
 const at = (level: Buffer, index: number): Buffer => level.subarray(index * size, (index + 1) * size);
 
 /**
- * The levels from the leaves to the root, each a block of hashes one behind the other: a last node without a partner
- * goes up as it is, which gives RFC 6962's tree.
+ * Returns the tree's levels from the leaves to the root, each as concatenated hashes. An unpaired last node
+ * is promoted unchanged, which gives RFC 6962's tree.
  */
 const levelsOf = (leaves: Buffer): Buffer[] => {
   if (leaves.length === 0 || leaves.length % size !== 0)
@@ -28,7 +29,7 @@ const levelsOf = (leaves: Buffer): Buffer[] => {
     const up = Buffer.allocUnsafe(Math.ceil(level.length / (2 * size)) * size);
     const node = Buffer.alloc(1 + 2 * size, nodeMark);
     for (let from = 0, to = 0; from < level.length; from += 2 * size, to += size) {
-      // Copied, one node into the same bytes as the next: 100,000 leaves would make as many small buffers.
+      // Reuse one buffer for all nodes, to avoid 100,000 small allocations for a large batch.
       if (level.copy(node, 1, from, from + 2 * size) === 2 * size)
         hash('sha256', node, 'buffer').copy(up, to);
       else level.copy(up, to, from);
@@ -39,10 +40,10 @@ const levelsOf = (leaves: Buffer): Buffer[] => {
   return levels;
 };
 
-/** Leaves one behind the other, 32 bytes each. @throws Error without leaves */
+/** Returns the root of concatenated 32-byte leaves. @throws Error if there are none */
 export const merkleRoot = (leaves: Buffer): Buffer => levelsOf(leaves).at(-1) as Buffer;
 
-/** The hashes beside the way from a leaf to the root, from below. */
+/** Returns a leaf's inclusion proof: the sibling hashes on its path to the root, bottom up. */
 export const merkleProof = (leaves: Buffer, index: number): Buffer[] => {
   if (!(index >= 0 && index < leaves.length / size))
     throw new RangeError(`leaf ${index} is out of range: the tree has ${leaves.length / size} leaves`);
@@ -56,7 +57,7 @@ export const merkleProof = (leaves: Buffer, index: number): Buffer[] => {
   return path;
 };
 
-/** The root that a leaf and its proof lead to, or null where the proof has the wrong length for its place. */
+/** Computes the root from a leaf and its proof. Returns null if the proof's length does not fit the index. */
 export const rootFromProof = (
   leaf: Uint8Array,
   { index, size: leaves, path }: { index: number; size: number; path: readonly Uint8Array[] },

@@ -11,7 +11,7 @@ import { hashBytes, type Item, itemHash, textOf } from '../dynamodb/item.ts';
 import { saltBytes } from '../journal/receipts.ts';
 import { leafHash, rootFromProof } from './merkle.ts';
 
-/** What a leaf is made of: the hash and the salt as hexadecimal text. */
+/** The inputs of a Merkle leaf. The hash and salt are hex strings. */
 type LeafParts = {
   readonly orderId: string;
   readonly versionHash: string;
@@ -20,8 +20,9 @@ type LeafParts = {
 };
 
 /**
- * The salt is inside the leaf through the salted hash alone: destroyed, the leaf fits every order equally. Salt and hash
- * have a fixed length, so that nothing can be moved from one into the other: it needs no HMAC.
+ * Computes an order's Merkle leaf. The salt enters only through the salted hash, so once it is destroyed the
+ * leaf cannot be linked to an order. Salt and hash have fixed lengths, so plain concatenation is unambiguous
+ * and needs no HMAC.
  */
 export const leafOf = ({ orderId, versionHash, salt, archivedAt }: LeafParts): Buffer => {
   const saltedHash = hash('sha256', `${salt}${versionHash}`, 'hex');
@@ -29,8 +30,8 @@ export const leafOf = ({ orderId, versionHash, salt, archivedAt }: LeafParts): B
 };
 
 /**
- * Salts and leaves of orders that are archived together. A salt is 16 bytes by chance: without them nobody can try out
- * which order a leaf speaks of.
+ * Generates the salts and leaves of a batch. Each salt is 16 random bytes, which prevents guessing the order
+ * behind a leaf.
  */
 export const makeLeaves = (
   { ids, hashes }: { readonly ids: readonly string[]; readonly hashes: Buffer },
@@ -52,7 +53,7 @@ const statementShape = z.object({
   batch: z.string(),
   source: z.string(),
   areaId: z.string(),
-  /** `2025-03` */
+  /** Month of creation, such as `2025-03`. */
   month: z.string(),
   orders: z.int().positive(),
   /** Root of the tree of leaves (RFC 6962, SHA-256), in hexadecimal. */
@@ -60,14 +61,14 @@ const statementShape = z.object({
   archivedAt: z.iso.datetime(),
 });
 
-/** What is signed of a batch. Nothing in it changes when rows are compacted or others are erased. */
+/** The signed summary of a batch. Compaction and erasures do not change it. */
 export type Statement = z.output<typeof statementShape>;
 
-/** The same statement gives the same text: signatures with Ed25519 are deterministic. */
+/** Signs a statement. Ed25519 is deterministic, so the same statement always gives the same JWS. */
 export const signStatement = (keys: SigningKeys, statement: Statement): Promise<string> =>
   signJws({ keys, type: statementType }, canonicalJson(statement));
 
-/** @returns the statement, or why it cannot be trusted */
+/** Verifies a signed statement. @returns the statement, or the reason why it cannot be trusted */
 export const readStatement = async (jwks: PublicJwks, jws: string): Promise<Statement | string> => {
   const verified = await verifyJws({ jwks, type: statementType }, jws);
   if (!verified.valid) return verified.message;
@@ -98,8 +99,8 @@ type ReceiptVerdict =
 const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'hex');
 
 /**
- * Checks a receipt with nothing but public keys: that its leaf leads to the root of a signed statement, and, where the
- * item is given, that it is the version archived.
+ * Verifies a receipt with only the public keys: its leaf must lead to the root in a signed statement. If
+ * `item` is given, it must be the archived version.
  */
 export const verifyReceipt = async (
   receipt: Receipt,
@@ -107,7 +108,7 @@ export const verifyReceipt = async (
 ): Promise<ReceiptVerdict> => {
   const { order, proof } = receipt;
   const no = (reason: string): ReceiptVerdict => ({ valid: false, reason });
-  // In a table that others shaped the id has another name; the hash covers it.
+  // In a mapped table the id attribute has another name. The hash check below covers that case.
   if (item?.ordem_id !== undefined && textOf(item.ordem_id) !== order.orderId)
     return no('the item belongs to a different order');
   if (item !== undefined && itemHash(item) !== order.versionHash)

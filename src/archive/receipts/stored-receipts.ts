@@ -20,11 +20,11 @@ const fileShape = z.object({
   ids: z.array(z.string().nullable()),
   hashes: z.base64(),
   salts: z.base64(),
-  /** By position. All other leaves follow from the id, the hash and the salt. */
+  /** Leaves of erased receipts, by position. The other leaves are recomputed from id, hash and salt. */
   erasedLeaves: z.record(z.string(), z.hex()),
 });
 
-/** The key of a batch's file when so many of its receipts are erased. */
+/** Returns the object key of a batch's receipts file for a given number of erased receipts. */
 export const receiptsKey = (batchId: string, erased: number): string =>
   `${receiptsFolder}${batchId}/${String(erased).padStart(8, '0')}.json.gz`;
 

@@ -37,9 +37,9 @@ export type ReconcileArchiveDeps = RecoverDeps & MaintenanceDeps & PurgeDeps;
 
 export type ReconcileArchiveRequest = {
   readonly backlog: Backlog;
-  /** From `findUnknownBatches`. */
+  /** The batch ids that `findUnknownBatches` returned. */
   readonly unknownBatches: readonly string[];
-  /** False: only the database is changed, never the store. */
+  /** If false, only the database is changed, never the object store. */
   readonly writesStore: boolean;
   readonly acceptLoss: boolean;
 };
@@ -49,7 +49,7 @@ export type ArchiveReconciled = {
   readonly rolledForward: RolledForward;
   readonly batches: number;
   readonly orders: number;
-  /** Of the batches, those that got new receipts because their own were not in the store. */
+  /** Number of recovered batches that got new receipts because theirs were missing from the store. */
   readonly reissuedBatches: number;
   /** Batches that were committed and never signed. Their rows left the table; the orders are still in DynamoDB. */
   readonly undoneBatches: number;
@@ -62,7 +62,10 @@ export type ArchiveReconciled = {
   readonly problems: readonly string[];
 };
 
-/** Ids of the batches with a published root that the database lacks or has as unproven. List them before the backlog. */
+/**
+ * Lists the batches that have a published root but are missing or unverified in the database. Call it before
+ * reading the backlog.
+ */
 export const findUnknownBatches = async ({
   pool,
   lake,
@@ -93,7 +96,7 @@ export const reconcileArchive = async (
   const areas = await replay('archive.area', 'archive_areas', 'area_id');
   const erasures = await replay('archive.erasure', 'archive_erasures', 'erasure_id');
   const putBackOrders = await replayPutBacks(pool, backlog);
-  // Before batches are added: an erased version may have been archived again.
+  // Apply erasures before adding batches, since an erased version may have been archived again.
   await eraseReceipts(pool, erasedIn(backlog));
   const rolledForward = await rollTableForward({ lake, db: pool }, backlog, request.unknownBatches);
   const recovered = await recoverBatches(deps, request, rolledForward);
@@ -218,7 +221,7 @@ const replayOutcomes = async (db: Db, backlog: Backlog): Promise<void> => {
     );
 };
 
-/** Takes out the rows of batches that the table has and that were never signed: nothing vouches for them. */
+/** Reverts batches that were committed to the table but never signed, since nothing attests to their rows. */
 const undoUnsigned = async (deps: ReconcileArchiveDeps): Promise<number> => {
   const { lake, pool } = deps;
   const metadata = (await findTable(lake, archivedOrdersTable).catch(() => null))?.metadata;
@@ -251,7 +254,10 @@ const undoUnsigned = async (deps: ReconcileArchiveDeps): Promise<number> => {
   return ids.size;
 };
 
-/** Runs `work` as a run of the archive, which batches and ledger windows must belong to. It returns a count of orders. */
+/**
+ * Runs `work`, which returns a count of orders, as an archive run. Batches and ledger windows must belong to
+ * a run.
+ */
 const asRun = (
   { pool }: RecoverDeps,
   table: string,
@@ -268,7 +274,10 @@ const asRun = (
     ),
   );
 
-/** A restored database may hold the lease of a run that was going on at the restored time. */
+/**
+ * Retries `work` until the lease is free. A restored database may still hold the lease of a run that was
+ * active at the restored time.
+ */
 const whenLeaseIsFree = async <T>(work: () => Promise<T>): Promise<T> => {
   for (const deadline = Date.now() + 2 * runLeaseTtlMs; ; await sleep(1_000)) {
     try {

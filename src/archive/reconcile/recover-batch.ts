@@ -19,10 +19,13 @@ import { archivedOrdersTable } from '../table/schema.ts';
 
 export type RecoverDeps = Pick<ArchiveDeps, 'pool' | 'lake' | 'keys' | 'removeDelayMs'>;
 
-/** A published root, and what it says. */
+/** A published batch statement, parsed and as a JWS. */
 export type SignedBatch = { readonly statement: Statement; readonly jws: string };
 
-/** `missing`: orders that have a receipt or were signed for, and are not in the table. */
+/**
+ * Order counts of a recovered batch. `missing` counts orders that have a receipt or were signed for, but are
+ * not in the table.
+ */
 export type RecoveredBatch = { readonly orders: number; readonly missing: number };
 
 type FoundRow = { readonly hash: string; readonly version: bigint | null };
@@ -32,7 +35,7 @@ type FoundRows = {
   readonly bytes: number;
 };
 
-/** Reads a batch's rows from the table as it is now. A row counts only if its content has its hash. */
+/** Reads a batch's rows from the current table, and skips rows whose content does not match their hash. */
 const findRows = async (lake: Lake, { areaId, month, archivedAt }: Statement): Promise<FoundRows> => {
   const table = await loadTable(lake, archivedOrdersTable);
   const rows = new Map<string, FoundRow>();
@@ -49,8 +52,9 @@ const findRows = async (lake: Lake, { areaId, month, archivedAt }: Statement): P
 };
 
 /**
- * Records a signed batch that the database lacks, or has as unproven, from its stored receipts.
- * @returns undefined if the store has no receipts that lead to the signed root
+ * Rebuilds the database record of a signed batch that is missing or unverified there, from its stored
+ * receipts.
+ * @returns undefined if the store has no receipts that match the signed root
  */
 export const recoverBatch = async (
   deps: RecoverDeps,
@@ -75,8 +79,8 @@ export const recoverBatch = async (
 };
 
 /**
- * Gives new receipts to the rows of a signed batch whose own are lost, as are those of release 0.2.0, which stored none.
- * The rows become a new batch with a new signed root. Receipts that were already handed out stay valid.
+ * Issues new receipts for a signed batch whose receipts are lost (release 0.2.0 stored none). The rows become
+ * a new batch with a new signed root. Receipts that were already issued stay valid.
  */
 export const reissueBatch = async (
   deps: RecoverDeps,
@@ -85,7 +89,8 @@ export const reissueBatch = async (
 ): Promise<RecoveredBatch> => {
   const { lake, pool, keys } = deps;
   const found = await findRows(lake, statement);
-  // Those of an unproven batch would hide its rows here.
+  // Drop the receipts of an unverified batch first; otherwise its rows would be filtered out below as already
+  // known.
   await transaction(pool, (tx) => rejectIfUnproven(tx, run, statement.batch));
   const { versions } = await knownVersions(pool, [...found.rows.keys()]);
   const rows = [...found.rows].filter(
@@ -138,7 +143,8 @@ const recordBatch = (
       tx,
       positions.flatMap((position) => (receipts.ids[position] === null ? [{ batchId, position }] : [])),
     );
-    // The orders may have left DynamoDB. Unless the journal has the outcomes, the next run finds out.
+    // The orders may already be deleted from DynamoDB. If the journal lacks the outcomes, the next run
+    // determines them.
     await moveReceipts(
       tx,
       batchId,

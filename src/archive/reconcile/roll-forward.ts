@@ -14,7 +14,7 @@ import { archivedOrdersTable, folderPrefixOf } from '../table/schema.ts';
 
 const name = parseTableName(archivedOrdersTable);
 
-/** Where the table's new state came from; null if it stays as the database has it. */
+/** The source of the table's new state; null if the database's state was kept. */
 export type RolledForward = 'journal' | 'metadata files' | null;
 
 /**
@@ -27,7 +27,7 @@ export const rollTableForward = async (
   unknownBatches: readonly string[],
 ): Promise<RolledForward> => {
   const newest = bodiesOf(backlog, 'archive.table').at(-1);
-  // The table already has the batches that the database knows as unproven.
+  // Only batches absent from the database need a search; the table already contains the unverified ones.
   const { rows: absent } = await db.query<{ id: string }>(
     'SELECT id FROM unnest($1::text[]) id WHERE NOT EXISTS (SELECT FROM archive_batches WHERE batch_id = id)',
     [unknownBatches],
@@ -46,18 +46,19 @@ export const rollTableForward = async (
 };
 
 /**
- * For commits of release 0.2.0, which had no journal: finds the newest complete metadata file that continues the
- * database's state and has the newest signed batch. A file of a commit that failed lacks that batch or a later file.
+ * Recovers commits of release 0.2.0, which had no journal. Finds the newest intact metadata file that
+ * descends from the database's state and contains the newest signed batch. A failed commit's file either
+ * lacks that batch or is superseded by a later file.
  */
 const searchMetadata = async (lake: Lake, unknownBatches: readonly string[]): Promise<string | undefined> => {
   const current = await findTable(lake, archivedOrdersTable).catch(() => undefined);
-  // That release's erasures deleted every older snapshot, which leaves no line of descent to check.
+  // Erasures in release 0.2.0 deleted all older snapshots, so a broken table has no ancestry to check.
   const isBroken =
     current === undefined || (current !== null && (await checkTable(lake, current)).problem !== null);
   if (unknownBatches.length === 0 && !isBroken) return undefined;
   const files = await Array.fromAsync(lake.store.list(folderPrefixOf(archivedOrdersTable)));
   const version = (key: string): number => Number(/\/(\d+)-[^/]*\.metadata\.json$/.exec(key)?.[1] ?? -1);
-  // Never an earlier state: it would look complete, and hide the loss of a file.
+  // Never go back to an earlier version, which would look intact and hide the loss of a file.
   const own = version((await lake.catalog.load(name))?.metadataLocation ?? '');
   const candidates = files
     .filter(({ key }) => version(key) > own)

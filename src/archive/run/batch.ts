@@ -32,22 +32,25 @@ import type { Rebuilder } from './verify-pool.ts';
 export type RunContext = {
   readonly deps: ArchiveDeps;
   readonly run: ArchiveRun;
-  /** Opened at its first use: most runs of a small window have nothing to write. */
+  /** The DuckDB session, opened lazily because most small runs have nothing to write. */
   readonly session: () => Promise<DuckSession>;
   readonly rebuilder: Rebuilder;
-  /** One batch at a time in each: DuckDB, the table's commits, the threads that rebuild, DynamoDB. */
+  /**
+   * Serial queues that admit one batch at a time to each of DuckDB, commits, verification and DynamoDB
+   * deletion.
+   */
   readonly queues: Readonly<Record<'write' | 'commit' | 'verify' | 'remove', SerialQueue>>;
   readonly counts: Counts;
-  /** Names of attributes that this run has seen. */
+  /** The attribute names seen in this run. */
   readonly knownNames: Set<string>;
   readonly signal: AbortSignal;
 };
 
 /**
- * Takes one window's staged orders through all steps: Parquet, commit, proof, removal. A batch is written while the one
- * before it is read back, never more than one ahead. Each step is left to the next run where this one dies: what was
- * committed is found by `openBatches`, what was not is selected again.
- * @throws VerificationError what was committed cannot be read back as it was; it is out of the table again
+ * Archives one window's staged orders: write Parquet, commit, verify, delete. The next batch is written while
+ * the previous one is verified, at most one ahead. After a crash, the next run finds committed batches
+ * through `openBatches` and selects the other orders again.
+ * @throws VerificationError if a committed batch does not read back correctly; its commit is then reverted
  */
 export const archiveWindow = async (context: RunContext, stages: readonly Stage[]): Promise<void> => {
   const { deps, run, queues } = context;
@@ -68,7 +71,7 @@ export const archiveWindow = async (context: RunContext, stages: readonly Stage[
       }
       await proving;
     } finally {
-      // What is committed is proven also where a batch before it failed; and nothing goes on after the window's end.
+      // Wait for the last verification even if an earlier batch failed, so that no work outlives the window.
       await proving.catch(() => {});
     }
   });
@@ -76,7 +79,7 @@ export const archiveWindow = async (context: RunContext, stages: readonly Stage[
     await queues.remove(() => removeBatch(context, batch));
 };
 
-/** Runs the work of an interval and records how it ended. */
+/** Runs `work` for a ledger interval, and marks the interval as done or failed. */
 const settleWindow = async (
   { deps, run }: RunContext,
   id: string,
@@ -87,7 +90,8 @@ const settleWindow = async (
     await work();
   } catch (error) {
     const message = messageOf(error);
-    // A zombie may report nothing, and a database that is away takes no report: the first error counts.
+    // Recording the failure can itself fail, after a lost lease or in a database outage. Keep the original
+    // error.
     await transaction(deps.pool, (tx) => ledger.markFailed(tx, { id, fence, runId, error: message })).catch(
       () => {},
     );
@@ -123,8 +127,8 @@ const commitStage = async (
     files: [file.path],
     archivedAt,
   };
-  // The lake's pointer, the batch and its receipts: all or nothing. A lost answer is resolved by the next run, which
-  // finds the batch or does not.
+  // The catalog pointer, the batch and its receipts commit atomically. If the response is lost, the next run
+  // checks whether the batch exists.
   const request = { fence: run.fence, id: batchId, runId: run.runId };
   const commitBatch = (): Promise<void> =>
     commit(
@@ -153,7 +157,10 @@ const requireBatch = async ({ deps }: RunContext, batchId: string): Promise<Batc
   return batch;
 };
 
-/** Reads a committed batch back and, where all is as it was, signs and publishes its root. */
+/**
+ * Verifies a committed batch by reading it back, then signs and publishes its Merkle root. Reverts the commit
+ * if verification fails.
+ */
 const proveBatch = async (context: RunContext, batchId: string): Promise<void> => {
   const { deps, run, counts } = context;
   const { lake, pool, keys } = deps;
@@ -229,7 +236,10 @@ const removeBatch = async (context: RunContext, batch: Batch): Promise<void> => 
   await deps.failpoint?.('after-finish');
 };
 
-/** Goes on with a batch that an earlier run left: proves it where it is not proven yet, and removes its orders if it may now. */
+/**
+ * Resumes a batch from an earlier run: verifies it if necessary, and deletes its orders if the delay has
+ * passed.
+ */
 export const resumeBatch = async (
   context: RunContext,
   { batchId, state, intervalId }: Batch,

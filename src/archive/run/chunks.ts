@@ -12,16 +12,18 @@ import type { ArchiveRequest } from './dependencies.ts';
 import { selectionOf } from './selection.ts';
 import { removeStage } from './staging.ts';
 
-/** Takes note of windows that could not be proven, so that they do not keep the others from being archived. */
+/**
+ * Awaits a window's work and records a verification failure, so that the other windows are still archived.
+ */
 type Collect = (work: Promise<void>) => Promise<void>;
 
-/** Of a chunk: while one is written another is read back, and the orders of a third are removed. */
+/** Concurrent windows per chunk: one is written while another is verified and a third is deleted. */
 const windowsAtOnce = 3;
 
 /**
- * Selects what is due and archives it in chunks. A chunk is selected while the one before it is archived, never more
- * than one ahead; how far the scan has come is saved when everything before that place is archived. Killed in between,
- * what was selected ahead is selected again.
+ * Selects due orders and archives them in chunks. The next chunk is selected while the previous one is
+ * archived, at most one ahead. The scan position is saved once everything before it is archived, so a crash
+ * only repeats the selection ahead.
  */
 export const selectAndArchive = async (
   context: RunContext,
@@ -30,7 +32,7 @@ export const selectAndArchive = async (
   collect: Collect,
 ): Promise<void> => {
   const { deps, run } = context;
-  // A chunk that fails ends the selection of the next one.
+  // A failed chunk aborts the selection of the next one.
   const failed = new AbortController();
   const signal = AbortSignal.any([request.signal, failed.signal]);
   const { cutoff, ...selection } = await selectionOf(deps.table, { ...request, signal }, run.at);
@@ -40,7 +42,7 @@ export const selectAndArchive = async (
     deps.report?.notice?.(
       `about ${context.counts.unindexed} orders are missing from the index because they have no area or creation date; use \`--scan\` to list them`,
     );
-  // A part of the areas says nothing of how far the whole has come.
+  // A run limited to one area must not read or save the whole table's scan position.
   const isWhole = request.areaId === undefined;
   const from = isWhole && !facts.index ? await readScan(deps.pool, run.table) : undefined;
   const orders = selectOrders(deps.table, { ...selection, segments: deps.segments, from });
@@ -49,7 +51,7 @@ export const selectAndArchive = async (
     if (isWhole && position !== undefined) await saveScan(deps.pool, run.table, position);
   });
   if (isWhole) await saveScan(deps.pool, run.table, null);
-  // A scan that was taken up half-way has not seen the orders before.
+  // A resumed scan has not seen the earlier orders, so it cannot tell which windows are empty.
   if (from === undefined) await transaction(deps.pool, (tx) => closeEmptyWindows(tx, run, request.areaId));
 };
 
@@ -59,7 +61,10 @@ type ChunkOptions = {
   readonly failed: AbortController;
 };
 
-/** Nothing of it goes on when it ends, however it ends: the lease is let go then. */
+/**
+ * Pipelines the selection and archiving of chunks. It waits for all work even on failure, because the lease
+ * is released afterwards.
+ */
 const inChunks = async (
   context: RunContext,
   orders: AsyncGenerator<Selected>,
@@ -68,7 +73,8 @@ const inChunks = async (
 ): Promise<void> => {
   const { deps, counts } = context;
   const sink = openSink(context, cutoff, folder);
-  // Full chunks make large files; but where nothing is being archived, waiting for a full one leaves processors idle.
+  // Full chunks give large files, but a quarter-full chunk is started early if the CPUs would otherwise be
+  // idle.
   const least = deps.limits.chunkOrders / 4;
   let isArchiving = false;
   let inWork: Promise<void> = Promise.resolve();
@@ -113,7 +119,7 @@ const archiveAgain = async (context: RunContext, again: AlreadyArchived, collect
   if (again.size === 0) return;
   for (const [batchId, positions] of again) {
     const source = (await findBatch(deps.pool, batchId))?.source ?? '';
-    // A run is at work on the table that it was archived from: the batch is in its hands.
+    // Leave the batch alone while another run holds the table that it was archived from.
     if (source !== sourceOf(run.table) && (await isHeld(deps.pool, runLease(pipeline, tableOf(source))))) {
       context.counts.waiting += positions.length;
       continue;

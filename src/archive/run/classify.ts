@@ -9,10 +9,10 @@ import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.
 import type { RunContext } from './batch.ts';
 import { openStage, type Stage, type Stager, stagedOrder } from './staging.ts';
 
-/** What a run does with an order that it has read: archives it, removes it again, or leaves it where it is. */
+/** The decision on an order that was read: archive it, delete it again, or skip it. */
 type Judgement =
   | { readonly verdict: 'due'; readonly row: OrderRow; readonly hash: string }
-  /** Its very version is archived already, and it is in the table again: only its removal is done again. */
+  /** This exact version is already archived but is in DynamoDB again, so only the deletion is repeated. */
   | { readonly verdict: 'again'; readonly row: OrderRow; readonly version: KnownVersion }
   | { readonly verdict: 'unfit'; readonly fault: string }
   | { readonly verdict: Exclude<Eligibility, 'due' | 'unfit'> | 'restored' | 'waiting' | 'unprovable' };
@@ -20,10 +20,10 @@ type Judgement =
 export type Classified = Judgement & { readonly item: Item; readonly id: string };
 
 type Judging = {
-  /** Before it an order must have been updated last. */
+  /** Returns the time before which an order must have been last updated to be due. */
   readonly cutoff: (item: Item) => Date;
   readonly now: Date;
-  /** The table in DynamoDB. */
+  /** Name of the DynamoDB table. */
   readonly table: string;
 };
 
@@ -37,13 +37,14 @@ export const classifyOrders = async (
     const id = textOf(item.ordem_id) ?? '';
     return { item, id, dueness: isStorableText(id) ? eligibilityOf(item, cutoff(item)) : 'unfit' };
   });
-  // Asked first, and awaited after the hashes and rows are made: the database works meanwhile.
+  // Start the query now and await it after hashing, so that the database works in parallel.
   const asked = knownVersions(
     pool,
     read.flatMap(({ id, dueness }) => (dueness === 'due' ? [id] : [])),
   );
   asked.catch(() => {});
-  // The pool gives its connection in a later turn: without this one the questions would wait for the hashes.
+  // Yield to the event loop, so that the pool can hand out a connection and send the queries before hashing
+  // starts.
   await setImmediate();
   const made = read.map(({ item, id, dueness }) =>
     dueness === 'due'
@@ -63,7 +64,8 @@ export const classifyOrders = async (
     if (row instanceof InvalidItemError) return { item, id, verdict: 'unfit', fault: row.message };
     const version = known.versions.get(id)?.find((each) => each.hash === hash);
     if (!version) return { item, id, verdict: 'due', row, hash };
-    // Waiting in another table: this one was restored from it, and nobody would remove the order here.
+    // A deletion pending in another table does not count: this table is a copy of it, and the order would
+    // never be deleted here.
     const isWaiting = openOutcomes.includes(version.outcome) && version.source === sourceOf(table);
     if (isWaiting || version.outcome === 'unprovable')
       return { item, id, verdict: isWaiting ? 'waiting' : 'unprovable' };
@@ -71,7 +73,10 @@ export const classifyOrders = async (
   });
 };
 
-/** Orders whose exact version is already archived but is in the table again. Only their removal is repeated. */
+/**
+ * Positions, by batch id, of orders that are in DynamoDB again in an already archived version. Only their
+ * deletion is repeated.
+ */
 export type AlreadyArchived = ReadonlyMap<string, number[]>;
 
 type Window = {
@@ -81,17 +86,23 @@ type Window = {
   open: Stager;
 };
 
-/** What was staged together, to be archived together. */
+/** A set of staged orders that is archived as a unit. */
 export type Chunk = {
   /** The stages of each window, oldest first. */
   readonly windows: readonly Stage[][];
   readonly again: AlreadyArchived;
 };
 
-/** Of unknown statuses: where they are free text there may be as many as orders. */
+/**
+ * Maximum number of unknown statuses to report. Free-text statuses could otherwise yield one notice per
+ * order.
+ */
 const maxReported = 20;
 
-/** Takes what was selected: counts it, leaves out what is not due, and stages the rest by area and month of creation. */
+/**
+ * Creates the sink for selected orders. It counts them, skips those that are not due, and stages the rest by
+ * area and creation month.
+ */
 export const openSink = (context: RunContext, cutoff: (item: Item) => Date, folder: string) => {
   const { deps, counts, knownNames, run } = context;
   const { batchOrders, batchBytes, chunkOrders, chunkBytes } = deps.limits;
@@ -136,8 +147,8 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
     for (const order of await classifyOrders(deps.pool, items, { cutoff, now: run.at, table: run.table })) {
       const { item, id, verdict } = order;
       for (const name of Object.keys(storedItem(item))) knownNames.add(name);
-      // A page that was read twice, or an order that moved while it was read: the first one counts. Its archiving may be
-      // under way, so that what the database says of it is old already.
+      // An order can be read twice, through a repeated page or because it moved in the index. The first read
+      // wins: its archiving may be in progress, so the database's state for it may be stale.
       if (ids.has(id) || idsBefore.has(id)) continue;
       if (verdict === 'due' || verdict === 'again') ids.add(id);
       else counts[verdict]++;
@@ -147,15 +158,15 @@ export const openSink = (context: RunContext, cutoff: (item: Item) => Date, fold
         again.set(batchId, [...(again.get(batchId) ?? []), position]);
       }
       if (verdict === 'unknown') noticeStatus(item);
-      // Escaped: an id that cannot be kept may be the fault.
+      // The id is escaped, since an unstorable character in it may be the reason for the error.
       if (order.verdict === 'unfit')
         notice(`order ${JSON.stringify(id).slice(1, -1)} was skipped: ${order.fault}`);
     }
   };
 
   /**
-   * Ends the chunk; what comes later begins the next one. To be called when the chunk before is archived: of orders
-   * that are read twice the database then knows those of all chunks but the last two, which the sink knows.
+   * Closes the current chunk and starts a new one. Call it once the previous chunk is archived: duplicates
+   * are then detected by the sink for the last two chunks, and by the database for all earlier ones.
    */
   const takeChunk = (): Chunk => {
     const taken = [...windows.values()]

@@ -22,7 +22,7 @@ eachTestArchive((made) => {
   ({ database, table, archive } = made);
 });
 
-/** Orders of the same month and area, each in a file of its own. */
+/** Archives orders of the same month and area, each into its own file. */
 const archiveApart = async (count: number, from = 0): Promise<void> => {
   for (let at = from; at < from + count; at++) table.set(order(`o${at}`));
   await archive.run({ limits: { ...defaultLimits, batchOrders: 1 } });
@@ -52,7 +52,7 @@ const requireWhole = async (count: number): Promise<void> => {
   }
 };
 
-/** The lookup of reports knows the joined file, and has forgotten those that left. */
+/** Asserts that the lookup index covers the compacted file, and no longer covers the replaced one. */
 const requireLookup = async (
   [joined = '']: string[],
   [gone = '']: string[],
@@ -92,13 +92,13 @@ describe('small files of a month and area', () => {
     await archiveApart(2);
     table.set(order('o2'));
     await expect(archive.run({ failpoint: killedAt('after-commit') })).rejects.toThrow('killed');
-    // A batch among them is not proven.
+    // A partition with an unverified batch is skipped.
     expect(await compact({ which: 'all' })).toMatchObject({ filesBefore: 0 });
     await archive.run();
 
     const before = await files();
     expect(before).toHaveLength(3);
-    // A store that answers reads of new files with an old one: the disk, or a bug of the writer.
+    // Simulate a disk fault or writer bug: every new Parquet file gets the contents of an old one.
     const { store } = archive.lake;
     const old = await (await store.get((before[0] ?? '').slice(store.url.length + 1))).bytes();
     const put: typeof store.put = (key, body, options) =>

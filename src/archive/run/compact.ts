@@ -35,7 +35,7 @@ export type MaintenanceDeps = {
 export const openLocalCopies = ({ store }: Lake, session: DuckSession): Promise<FileCache> =>
   openFileCache({ store, folder: join(session.folder, 'files') });
 
-/** Runs `work` with DuckDB and a file cache, under the archive's lease: no run of the table writes meanwhile. */
+/** Runs `work` with DuckDB and a file cache under the archive's lease, so that no run writes concurrently. */
 export const withTools = async <T>(
   { pool, lake, stagingFolder, table }: MaintenanceDeps,
   work: (tools: FencedDeps) => Promise<T>,
@@ -56,31 +56,37 @@ export const withTools = async <T>(
 };
 
 export type CompactRequest = {
-  /** `all`: every month and area with two small files; `paying`: those where a schedule should, where it pays. */
+  /**
+   * `all` compacts every partition with at least two small files; `paying` only those that are worth it in a
+   * scheduled run.
+   */
   readonly which: 'all' | 'paying';
   readonly signal?: AbortSignal;
   readonly onProgress?: (done: { partitions: number; files: number }) => void;
-  /** Called at each named point; what it throws ends the compaction as a crash would. */
+  /** Test hook called at each named point. If it throws, the compaction stops as in a crash. */
   readonly failpoint?: (point: 'before-compact' | 'after-compact' | 'after-lookup') => void | Promise<void>;
 };
 
-/** A compaction that would lose or change rows: it is not committed. */
+/** The error for a compaction that would lose or change rows, and is therefore not committed. */
 const refusal = (message: string): ExpectedError =>
   new ExpectedError(`${message}; the table was not changed. Check the disk and the object store`, 1);
 
-/** A month that orders still arrive in is written again and again: each time some files together, then once more. */
+/**
+ * Minimum number of small files for compacting a partition that still receives orders, which limits how often
+ * it is rewritten.
+ */
 const payingFiles = 8;
 const quietMs = 7 * 86_400_000;
 
 /**
- * Joins the small files that runs left in each month and area. Rows keep their content and their time of archiving, so
- * every receipt stays good: it says nothing of where a row lies. Before the commit both the files that leave and those
- * in their place are read back by the other implementation of Parquet: the orders may be nowhere else any more.
+ * Compacts the small files in each month and area. Rows keep their content and archiving time, so receipts
+ * stay valid. Before the commit, both the old and the new files are read back with the second Parquet
+ * implementation, since they may be the only copy of the orders.
  *
- * Months and areas with a batch that is not proven yet are left out: its proof, or its leaving the table, is about its
- * own file. Killed anywhere, the table has either the old files or the new ones; a lookup that lags behind makes
- * reports search more, and the next run brings it up to date.
- * @throws LeaseHeldError a run works on the table @throws ExpectedError
+ * Partitions with an unverified batch are skipped, because verifying or reverting it needs its own file.
+ * After a crash the table has either the old files or the new ones. A stale lookup index only makes reports
+ * search more, until the next run refreshes it.
+ * @throws LeaseHeldError if a run holds the table @throws ExpectedError
  */
 export const compactArchive = (deps: MaintenanceDeps, request: CompactRequest): Promise<Compacted> =>
   withTools(deps, async (tools) => {
@@ -118,7 +124,7 @@ export const compactArchive = (deps: MaintenanceDeps, request: CompactRequest): 
 
 type WindowState = { readonly isUnproven: boolean; readonly isQuiet: boolean };
 
-/** As the partition of a data file says it: months since 1970, and the area. */
+/** Builds a map key from a data file's partition values: months since 1970, and the area. */
 const partitionKey = ([month, areaId]: readonly unknown[]): string => `${String(month)} ${String(areaId)}`;
 
 const windowStates = async ({ pool }: MaintenanceDeps): Promise<Map<string, WindowState>> => {
@@ -132,7 +138,7 @@ const windowStates = async ({ pool }: MaintenanceDeps): Promise<Map<string, Wind
   return new Map(rows.map((row) => [partitionKey([row.month, row.area_id]), row]));
 };
 
-/** What rows hold together, whatever their order and their files. */
+/** A checksum of rows that is independent of their order and files. */
 type Sum = { rows: number; low: bigint; high: bigint };
 
 const requireSameOrders = async (

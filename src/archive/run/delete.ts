@@ -12,7 +12,7 @@ export type RemoveDeps = {
   readonly pool: Pool;
   readonly table: OrdersTable;
   readonly fence: Fence;
-  /** Names of attributes that orders of this table have: none of them may have appeared. */
+  /** Attribute names seen in this table. The deletion fails if the order has gained one of them. */
   readonly knownNames: ReadonlySet<string>;
   readonly isLogCopied: () => Promise<boolean>;
   readonly failpoint?: (point: 'before-remove' | 'after-remove') => void | Promise<void>;
@@ -22,10 +22,11 @@ export type RemoveDeps = {
 const callsAtOnce = 16;
 
 /**
- * Removes orders from DynamoDB, each only while it is exactly the version that the archive was proven to hold. The
- * intent is recorded before, the outcome after: killed in between, the next run asks again, and an order that is then
- * gone was removed by the earlier try.
- * undefined: nothing was removed, for the database could still be lost with all that it knows of these orders.
+ * Deletes orders from DynamoDB, each only if it still equals the verified archived version. The intent is
+ * recorded before and the outcome after. After a crash in between, the next run retries, and attributes a
+ * missing order to the earlier attempt.
+ * Returns undefined and deletes nothing if the write-ahead log has not been copied, since the receipts could
+ * still be lost.
  */
 export const removeVerified = async (
   deps: RemoveDeps,
@@ -63,7 +64,8 @@ const removeOne = async (
   if (!condition) return 'unprovable';
   const removal = await table.remove(orderId, condition);
   if (removal.outcome === 'changed') return 'changed';
-  // Gone at the very first try: somebody else removed it. Later, it may have been a try of ours whose answer was lost.
+  // If the order is missing on the first attempt, someone else deleted it. On a retry, an earlier attempt
+  // with a lost response may have.
   if (removal.outcome === 'absent') return before === 'removing' || removal.repeated ? 'removed' : 'gone';
   if (itemHash(removal.old) === hash) return 'removed';
   notice?.(`order ${orderId} gained a new attribute between archiving and deletion; restoring it`);
@@ -71,7 +73,10 @@ const removeOne = async (
   return 'changed';
 };
 
-/** What was removed was more than the archive holds: it goes back as it was, unless the order was made anew meanwhile. */
+/**
+ * Restores a deleted item that had attributes missing from the archive, unless the order has been recreated
+ * since.
+ */
 const putBack = async (table: OrdersTable, old: Item): Promise<void> => {
   const put = await table.put(old);
   if (put.outcome === 'put' || put.found !== undefined) return;

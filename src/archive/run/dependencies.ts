@@ -5,7 +5,7 @@ import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import type { Age } from '../eligibility.ts';
 
-/** Where a test may stop the run. Each is a state that a crash can leave behind. */
+/** The points at which a test can simulate a crash of the run. */
 export type Failpoint =
   | 'after-select'
   /** Orders of the next chunk are staged while a chunk is archived. */
@@ -13,7 +13,7 @@ export type Failpoint =
   | 'after-parquet'
   | 'before-commit'
   | 'after-commit'
-  /** A batch is committed while another one, or its own proof, is under way. */
+  /** A batch has been committed while its own verification or another batch is still in progress. */
   | 'ahead-commit'
   | 'before-verify'
   | 'after-verify'
@@ -24,19 +24,19 @@ export type Failpoint =
   | 'after-finish';
 
 export type Report = {
-  /** Orders read, and of them due. */
+  /** Reports the number of orders read so far, and how many of them are due. */
   readonly selected?: (read: number, due: number) => void;
   readonly proven?: (areaId: string, month: Date, orders: number) => void;
   readonly removed?: (orders: number) => void;
-  /** Something that people should know, though the run goes on. */
+  /** Reports a warning that does not stop the run. */
   readonly notice?: (message: string) => void;
 };
 
 export type Limits = {
-  /** Orders and bytes of one commit: one file. */
+  /** Maximum orders and bytes per batch, which is one file and one commit. */
   readonly batchOrders: number;
   readonly batchBytes: number;
-  /** Orders and bytes staged on disk before they are archived; twice as many while the next chunk is selected. */
+  /** Maximum orders and bytes staged on disk per chunk. Two chunks can be staged at once. */
   readonly chunkOrders: number;
   readonly chunkBytes: number;
 };
@@ -48,17 +48,20 @@ export type ArchiveDeps = {
   readonly keys: SigningKeys;
   readonly journal: Journal;
   readonly clock: () => Date;
-  /** For what is staged: a folder of this process alone, which goes with it. */
+  /** A staging folder private to this process, and deleted with it. */
   readonly stagingFolder: string;
   readonly limits: Limits;
-  /** How long a proven order stays in DynamoDB. */
+  /** How long a verified order stays in DynamoDB before it is deleted. */
   readonly removeDelayMs: number;
-  /** Whether what the database knows outlives it. Nothing is removed from DynamoDB before. */
+  /**
+   * Whether the database's write-ahead log has a durable second copy. Nothing is deleted from DynamoDB until
+   * it has.
+   */
   readonly isLogCopied: () => Promise<boolean>;
-  /** Parts of a scan, where there is no index. */
+  /** Number of parallel scan segments, for a table without the index. */
   readonly segments: number;
   readonly report?: Report;
-  /** Called at each named point; what it throws ends the run as a crash would. */
+  /** Test hook called at each named point. If it throws, the run stops as in a crash. */
   readonly failpoint?: (point: Failpoint) => void | Promise<void>;
 };
 
@@ -66,12 +69,12 @@ export type ArchiveRequest = {
   /** Name of the table in DynamoDB. */
   readonly table: string;
   readonly olderThan: Age;
-  /** Areas with an age of their own. */
+  /** Per-area overrides of `olderThan`. */
   readonly areaAges: ReadonlyMap<string, Age>;
   readonly areaId?: string;
-  /** Reads the whole table, also where it has an index. */
+  /** Scans the whole table even if it has an index. */
   readonly scan?: boolean;
-  /** What starts the run again; see `archiveRun`. */
+  /** The input recorded for retrying the run; see `archiveRun`. */
   readonly input?: object;
   readonly signal?: AbortSignal;
 };

@@ -15,12 +15,15 @@ import { nullMark, type Stage, separator, stagedColumns } from './staging.ts';
 export type WriteDeps = { readonly lake: Lake; readonly session: DuckSession };
 
 /**
- * Fewer rows a group let a reader of one client skip more, and share a file evenly among the threads that read it
- * back; more bytes than this would fill a reader's memory.
+ * Row group limits. Small groups let a query for one client skip more, and spread verification evenly across
+ * threads. The byte limit bounds a reader's memory.
  */
 export const rowGroupSize = 4_096;
 const rowGroupBytes = '16MB';
-/** Longer lines are read by one thread: each thread holds several of its buffers. */
+/**
+ * A stage with a longer line than this is read single-threaded, because each DuckDB thread holds several
+ * buffers of that size.
+ */
 const longLine = 2_000_000;
 
 const stagedRelation = (stage: Stage): string => {

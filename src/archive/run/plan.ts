@@ -10,11 +10,12 @@ import type { ArchiveRequest } from './dependencies.ts';
 import { defaultLimits } from './run.ts';
 import { selectionOf } from './selection.ts';
 
-/** Orders of an area and month of creation (`2025-03`). Their bytes are as DynamoDB counts them. */
+/** The due orders of one area and creation month (`2025-03`). `bytes` is their size as DynamoDB counts it. */
 type Window = { readonly areaId: string; readonly month: string; orders: number; bytes: number };
 
 /**
- * On demand in us-east-1, dollars a million, as published since November 2024; regions differ, so a bank gives its own.
+ * On-demand prices in us-east-1, in dollars per million units, as published since November 2024. Other
+ * regions need their own.
  */
 export const defaultPrices = { readUnits: 0.125, writeUnits: 0.625 };
 
@@ -28,7 +29,7 @@ type PlanDeps = {
   readonly segments: number;
 };
 
-/** What a run would do now. Reads the orders, changes nothing and holds no lease. */
+/** Previews what a run would do now. It reads the orders, but changes nothing and takes no lease. */
 export const planArchive = async (
   { pool, table, clock, segments }: PlanDeps,
   request: ArchiveRequest,
@@ -49,7 +50,7 @@ export const planArchive = async (
     waiting: 0,
     unindexed: unindexedOf(facts),
   };
-  /** Orders by a status that is neither final nor open. */
+  /** Order counts by status, for statuses that are neither final nor open. */
   const unknownStatuses: Record<string, number> = {};
   let [readUnits, writeUnits] = [0, 0];
   for await (const { items } of selectOrders(table, { ...selection, segments })) {
@@ -81,7 +82,7 @@ export const planArchive = async (
     unknownStatuses,
     bytes: windows.reduce((sum, each) => sum + each.bytes, 0),
     objects: windows.reduce((sum, each) => sum + each.objects, 0),
-    /** Units that a run takes, and what they cost on demand at the prices given. */
+    /** The capacity units, on-demand cost and minimum duration of the run. */
     expected: {
       readUnits,
       writeUnits,

@@ -2,7 +2,7 @@ import { openProgressLine, type ProgressStream } from '../../platform/cli/progre
 import { monthText } from '../eligibility.ts';
 import type { Report } from './dependencies.ts';
 
-/** Shows how far a run has come. */
+/** Shows a run's progress on the terminal. */
 export const openProgress = (stream: ProgressStream): Report & { end: () => void } => {
   const line = openProgressLine(stream);
   const state = { read: 0, due: 0, proven: 0, removed: 0, window: '' };

@@ -17,11 +17,17 @@ export type RestoreSelection = {
 type Selected = {
   readonly versions: ArchivedVersion[];
   readonly missing: string[];
-  /** Orders that only another table had, with its name. They are in `versions` only if they were named by id. */
+  /**
+   * Orders archived only from another table, mapped to its name. They are in `versions` only if they were
+   * selected by id.
+   */
   readonly foreign: Map<string, string>;
 };
 
-/** The newest archived version of each order asked for, whoever removed it: whether it is there, its table says. */
+/**
+ * Selects the newest archived version of each requested order, whatever its deletion outcome. The caller
+ * checks whether it is in DynamoDB.
+ */
 export const selectVersions = async (db: Db, selection: RestoreSelection): Promise<Selected> => {
   const { orderIds, fromTable, areaId, month } = selection;
   const tables = await batchTables(db);

@@ -23,7 +23,7 @@ const ordersPerSegment = 1_000;
 
 export type RestoreRequest = RestoreSelection & {
   readonly by: string;
-  /** How long a restored order is not archived again. */
+  /** Days before a restored order may be archived again. */
   readonly keepDays: number;
   readonly dryRun?: boolean;
   readonly signal?: AbortSignal;
@@ -31,7 +31,10 @@ export type RestoreRequest = RestoreSelection & {
 
 export type Restored = {
   readonly orderId: string;
-  /** `restored` as it was; `there already` in the very version; `newer`: another version is there and stays. */
+  /**
+   * `there already` means that DynamoDB has the identical version; `newer` that it has another version, which
+   * is kept.
+   */
   readonly outcome:
     | 'restored'
     | 'there already'
@@ -44,9 +47,9 @@ export type Restored = {
 };
 
 /**
- * Puts archived orders back into DynamoDB, byte for byte as they were, only where no order of the id is. What is put
- * back is marked before, so that no archive run takes it again before `keepDays` are over, also when this dies after
- * the put. The archive keeps its row and receipt: archived again unchanged, the order is only removed again.
+ * Restores archived orders to DynamoDB exactly as they were, never overwriting an existing order. Each is
+ * marked before the put, so that no run archives it within `keepDays`, even after a crash. The archive keeps
+ * its row and receipt, so archiving it again unchanged only deletes it.
  */
 export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest): AsyncGenerator<Restored> {
   await requireCurrentDatabase(deps.journal);
@@ -72,7 +75,8 @@ export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest)
     }
     await mark(deps, version, request);
     const put = await deps.table.put(item);
-    // Taken: somebody made it meanwhile, or an earlier try of ours did, whose answer was lost.
+    // If the id exists, either another writer created it, or an earlier attempt succeeded and its response
+    // was lost.
     const isOurs = put.outcome === 'put' || (put.found !== undefined && itemHash(put.found) === version.hash);
     if (isOurs) await markPut(deps, version);
     if (++marked % ordersPerSegment === 0) await publishJournal(deps.journal);

@@ -20,8 +20,9 @@ import { VerificationError } from './verify.ts';
 import { openRebuilder } from './verify-pool.ts';
 
 /**
- * Of 100,000 orders of 1.2 KB the ids and hashes take some 20 MB of memory, their file a few dozen MB at most. Larger
- * chunks would make fewer files, which compaction does too, and have less of a run overlap.
+ * For 100,000 orders of 1.2 KB, the ids and hashes take about 20 MB of memory, and the file a few dozen MB at
+ * most. Larger chunks would give fewer files, which compaction achieves anyway, and less overlap between a
+ * run's steps.
  */
 export const defaultLimits: Limits = {
   batchOrders: 100_000,
@@ -32,17 +33,20 @@ export const defaultLimits: Limits = {
 
 export type Archived = { readonly runId: string; readonly counts: Counts };
 
-/** A step of the machine's clock would make young orders old. */
+/**
+ * Maximum clock skew against the database, in milliseconds. A wrong clock could make recent orders look due.
+ */
 const maxClockError = 5 * 60_000;
 
 /**
- * Archives every order that is due: selects, writes to the lake, commits, reads back, proves, removes. Killed anywhere
- * and run again, each order is in DynamoDB or, proven, in the lake; no version is in the lake twice.
+ * Archives every due order: select, write to the lake, commit, verify, delete. After a crash at any point,
+ * each order is in DynamoDB or verified in the lake, and no version is in the lake twice.
  *
- * One run at a time for a table.
- * @throws ExpectedError or DatabaseBehindError before anything is done @throws LeaseHeldError @throws RunCancelledError
+ * Only one run per table can be active.
+ * @throws ExpectedError or DatabaseBehindError before anything is done @throws LeaseHeldError @throws
+ * RunCancelledError
  * @throws FenceLostError @throws OrdersTableError
- * @throws VerificationError at the end, when windows could not be proven; the others are archived
+ * @throws VerificationError at the end, if some windows failed verification; the others are archived
  */
 export const archiveOrders = async (deps: ArchiveDeps, request: ArchiveRequest): Promise<Archived> => {
   requireTransactions(deps.lake, 'the archive');
@@ -62,7 +66,7 @@ export const archiveOrders = async (deps: ArchiveDeps, request: ArchiveRequest):
       subject: table,
       source: sourceOf(table),
       input,
-      // What a failed run had done by then is worth knowing too.
+      // Record the partial counts of a failed run too.
       onFailure: (tx, { runId }) => {
         takeTime();
         return tx.query('UPDATE runs SET counts = $2 WHERE run_id = $1', [runId, JSON.stringify(counts)]);
@@ -80,7 +84,7 @@ export const archiveOrders = async (deps: ArchiveDeps, request: ArchiveRequest):
   );
 };
 
-/** Has the run's record say what the terminal says. */
+/** Wraps a report so that progress and notices are also stored in the run's record. */
 const recorded = ({ progress, note }: LeasedRun, report: Report = {}): Report => ({
   ...report,
   selected: (read, due) => {
@@ -93,7 +97,7 @@ const recorded = ({ progress, note }: LeasedRun, report: Report = {}): Report =>
   },
 });
 
-/** @throws ExpectedError when this machine's clock and the database's are far apart: one of the two is wrong */
+/** Checks for clock skew. @throws ExpectedError if this machine's clock and the database's are far apart */
 const requireClock = async ({ pool, clock }: ArchiveDeps): Promise<void> => {
   const { rows } = await pool.query<{ now: Date }>('SELECT clock_timestamp() AS now');
   const difference = clock().getTime() - (rows[0]?.now.getTime() ?? 0);
@@ -132,7 +136,7 @@ const archiveAll = async (
     try {
       await work;
     } catch (error) {
-      // One window's difference does not keep the others from being archived.
+      // A verification failure in one window does not stop the others.
       if (!(error instanceof VerificationError)) throw error;
       faults.push(error);
       deps.report?.notice?.(error.message);
@@ -150,7 +154,7 @@ const archiveAll = async (
   if (faults[0]) throw faults[0];
 };
 
-/** Reports find a client's files by it; without it they search more, so that its failure fails no run. */
+/** Refreshes the lookup index. A failure is only a warning, since reports can search more files instead. */
 const refreshLookup = async ({
   deps: { lake, pool, report },
   run,

@@ -3,7 +3,10 @@ import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import { before, isCandidate } from '../eligibility.ts';
 import type { ArchiveRequest } from './dependencies.ts';
 
-/** What there is to select of a table now, for `selectOrders`; `cutoff`: before it an order must have been updated last. */
+/**
+ * Builds the request for `selectOrders`. `cutoff` gives the time before which an order must have been last
+ * updated.
+ */
 export const selectionOf = async (
   table: Pick<OrdersTable, 'describe'>,
   { scan, olderThan, areaAges, areaId, signal }: ArchiveRequest,

@@ -6,8 +6,8 @@ import { hashBytes } from '../dynamodb/item.ts';
 import type { OrderRow } from '../table/row-codec.ts';
 
 /**
- * What is known of staged orders besides their lines, by position. Lists and blocks, not an object for each: a run
- * holds two chunks of them.
+ * Metadata of staged orders, indexed by position. It uses arrays and buffers rather than an object per order,
+ * since a run holds two chunks in memory.
  */
 export type StagedOrders = {
   readonly ids: readonly string[];
@@ -27,7 +27,7 @@ export type Stage = {
   readonly longestLine: number;
 };
 
-/** Columns in the order of the staged line; `plain` says that the line's texts are written as they are. */
+/** The columns of a staged line, in order. `plain` is 1 if the line's strings are not percent-encoded. */
 export const stagedColumns = [
   'plain',
   'ordem_id',
@@ -48,7 +48,10 @@ export const stagedColumns = [
   'arquivado_em',
 ] as const;
 
-/** Control characters: JSON text never has them raw, and texts that do are percent-encoded. */
+/**
+ * The field separator and null marker are control characters. JSON never contains them raw, and other strings
+ * that do are percent-encoded.
+ */
 export const separator = '\u001f';
 export const nullMark = '\u001e';
 
@@ -82,7 +85,10 @@ const lineOf = (row: OrderRow, hash: string, archivedAt: Date | null): string =>
   ].join(separator);
 };
 
-/** An order as it is staged. `archivedAt` is of a row that is written again; null: it gets the time of its batch. */
+/**
+ * Converts a row to its staged form. `archivedAt` is given for a rewritten row; if null, the batch's time is
+ * used.
+ */
 export const stagedOrder = (row: OrderRow, hash: string, archivedAt: Date | null = null) => ({
   orderId: row.ordem_id,
   hash,
@@ -92,10 +98,10 @@ export const stagedOrder = (row: OrderRow, hash: string, archivedAt: Date | null
 
 export type Stager = ReturnType<typeof openStage>;
 
-/** Of each open window: a table of many areas over three years has hundreds. */
+/** Write buffer per open window. It is small because many areas over three years make hundreds of windows. */
 const flushBytes = 128 * 1024;
 
-/** Hashes in one block, which grows by doubling. */
+/** Collects hashes in one buffer that grows by doubling. */
 const openHashes = (): { add: (hex: string) => void; close: () => Buffer } => {
   let block = Buffer.allocUnsafe(64 * hashBytes);
   let length = 0;
@@ -108,7 +114,10 @@ const openHashes = (): { add: (hex: string) => void; close: () => Buffer } => {
   };
 };
 
-/** Opens the stage of an area and month in a folder that the run empties. Memory: ids and hashes, and 128 KB. */
+/**
+ * Opens the staging file of an area and month, in a folder that the run cleans up. It keeps only ids, hashes
+ * and a 128 KB buffer in memory.
+ */
 export const openStage = (folder: string, areaId: string, month: Date) => {
   const path = join(folder, `${randomUUID()}.stage`);
   const file = openSync(path, 'w');
@@ -129,7 +138,7 @@ export const openStage = (folder: string, areaId: string, month: Date) => {
   };
   return {
     add: ({ orderId, hash, versao, line }: ReturnType<typeof stagedOrder>): void => {
-      // Bytes, at most: a UTF-16 unit is three in UTF-8.
+      // An upper bound in bytes: a UTF-16 code unit takes at most three in UTF-8.
       longestLine = Math.max(longestLine, line.length * 3);
       lines.push(line);
       waiting += line.length;

@@ -9,7 +9,7 @@ import { archivedOrdersTable } from '../table/schema.ts';
 /** Objects below this are not moved to colder classes by S3, and cost more there than they save. */
 const minColdBytes = 128 * 1024;
 
-/** How the archive of a table stands: what `lastro archive status --json` prints. */
+/** Returns the status of a table's archive, as `lastro archive status --json` prints it. */
 export const archiveStatus = async ({ db, lake }: { db: Db; lake: Lake }, table: string) => {
   const source = sourceOf(table);
   const [run] = await listRuns(db, { kinds: [pipeline], subject: table, limit: 1 });
@@ -38,16 +38,16 @@ export const archiveStatus = async ({ db, lake }: { db: Db; lake: Lake }, table:
           error: run.error,
         }
       : null,
-    /** By state, with their orders. */
+    /** Batch and order counts by batch state. */
     batches: Object.fromEntries(batches.map(({ state, ...counts }) => [state, counts])),
-    /** By what became of them in DynamoDB. */
+    /** Order counts by deletion outcome in DynamoDB. */
     orders: Object.fromEntries(outcomes.map(({ outcome, orders }) => [outcome, orders])),
-    /** Proven orders that wait for their removal, and when the next of them may be removed. */
+    /** Orders awaiting deletion, and the earliest time at which one may be deleted. */
     waiting: {
       orders: open.reduce((sum, { orders }) => sum + orders, 0),
       next: next.length > 0 ? new Date(Math.min(...next)).toISOString() : null,
     },
-    /** Windows that are missing. */
+    /** The ledger windows that are holes. */
     holes: holes.map(({ source: of, from, to, interval }) => ({
       source: of,
       from: from.toISOString(),

@@ -23,7 +23,10 @@ export type Rebuilder = {
 const minRowsForThreads = 2_000;
 const threads = 2;
 
-/** Threads start with the first large file. They share its bytes: an archive file is a few dozen megabytes. */
+/**
+ * Creates a rebuilder whose threads start with the first large file. They share the whole file in memory,
+ * which is a few dozen megabytes.
+ */
 export const openRebuilder = (): Rebuilder => {
   const pool = new Piscina<RebuildTask, RebuiltRows>({
     filename: new URL('./verify-worker.ts', import.meta.url).href,

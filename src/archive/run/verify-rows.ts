@@ -4,14 +4,14 @@ import { hashBytes, itemHash } from '../dynamodb/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { itemOf } from '../table/row-codec.ts';
 
-/** What rows that were read back are once their items are rebuilt: lists and a block, which threads hand over cheaply. */
+/** The result of rebuilding items from rows, as arrays and buffers that are cheap to pass between threads. */
 export type RebuiltRows = {
   readonly ids: readonly string[];
-  /** Of the rebuilt items, 32 bytes each; zeros where the item could not be rebuilt. */
+  /** Hashes of the rebuilt items, 32 bytes each; zeros if an item could not be rebuilt. */
   readonly hashes: Uint8Array<ArrayBuffer>;
-  /** Milliseconds since 1970. */
+  /** Each row's archiving time, in milliseconds since 1970. */
   readonly archivedAt: Float64Array<ArrayBuffer>;
-  /** Why a row (by its place here) cannot be what was archived, whatever its receipt says. */
+  /** Errors in rows that are corrupt regardless of their receipts, by row index. */
   readonly faults: readonly { readonly at: number; readonly fault: string }[];
 };
 
@@ -32,7 +32,7 @@ export const rebuildRows = (rows: readonly ArchivedRow[]): RebuiltRows => {
   return { ids: rows.map(({ ordem_id }) => ordem_id), hashes, archivedAt, faults };
 };
 
-/** A file that several threads read, without a copy of the whole: each slice is. */
+/** Exposes a shared buffer as a file for hyparquet. Only the requested slices are copied. */
 export const sharedFile = (bytes: SharedArrayBuffer): AsyncBuffer => ({
   byteLength: bytes.byteLength,
   slice: (start: number, end = bytes.byteLength): ArrayBuffer => {

@@ -20,8 +20,8 @@ import type { RebuiltRows } from './verify-rows.ts';
 declare const proof: unique symbol;
 
 /**
- * An order that was read back from the lake as the version archived, and whose receipt holds: what `delete.ts` takes.
- * Only this file makes one.
+ * An order that was read back from the lake and matches its receipt. `delete.ts` accepts only this type, and
+ * only this file can create it.
  */
 export type VerifiedOrder = {
   readonly [proof]: true;
@@ -29,14 +29,14 @@ export type VerifiedOrder = {
   readonly position: number;
   readonly orderId: string;
   readonly hash: string;
-  /** As rebuilt from the lake. */
+  /** The item as rebuilt from the lake. */
   readonly item: Item;
   readonly outcome: Outcome;
 };
 
 export type Difference = { readonly orderId: string; readonly difference: string };
 
-/** What was read back is not what was archived. */
+/** The data read back from the lake differs from what was archived. */
 export class VerificationError extends ExpectedError {
   readonly differences: readonly Difference[];
 
@@ -53,7 +53,7 @@ export class VerificationError extends ExpectedError {
 
 type VerifyDeps = { readonly lake: Lake; readonly db: Db };
 
-/** The files that hold a batch: its own while they are live, else (compacted) all of its area and month. */
+/** Returns a batch's own files, or all files of its area and month if it has been compacted. */
 export const batchFiles = async (
   lake: Lake,
   batch: Batch,
@@ -72,7 +72,7 @@ async function* batchRows(lake: Lake, batch: Batch): AsyncGenerator<ArchivedRow[
   }
 }
 
-/** Holds rows that were read back against the receipts of their batch. */
+/** Compares rows that were read back with their batch's receipts, and collects the differences. */
 const comparison = (batch: Batch, receipts: Receipts) => {
   const archivedAt = batch.archivedAt.getTime();
   const differences: Difference[] = [];
@@ -109,8 +109,8 @@ const isSameHash = (one: Uint8Array, at: number, other: Buffer, place: number): 
   other.compare(one, at * hashBytes, (at + 1) * hashBytes, place * hashBytes, (place + 1) * hashBytes) === 0;
 
 /**
- * Reads a committed batch back through the table's current metadata and another Parquet reader, rebuilds every item and
- * compares its hash with that of the item read from DynamoDB; and the count.
+ * Reads a committed batch back through the table's current metadata and a second Parquet reader. Rebuilds
+ * every item, compares its hash with that of the DynamoDB item, and checks the count.
  * @throws VerificationError
  */
 export const verifyBatch = async (
@@ -128,7 +128,7 @@ export const verifyBatch = async (
 
 const anotherHash = 'the hash of the item rebuilt from its row does not match the archived hash';
 
-/** The item of a row, or why it is not the version that the receipt is about. */
+/** Rebuilds a row's item, or returns the reason why it does not match the receipt's hash. */
 const rebuilt = (row: ArchivedRow, receiptHash: string): Item | string => {
   try {
     const item = itemOf(row);
@@ -157,8 +157,8 @@ export const rootsFolder = 'archive/roots/';
 export const rootKey = (batchId: string): string => `${rootsFolder}${batchId}.jws`;
 
 /**
- * Signs the root and puts it into the object store, once. Doing it again gives the same text.
- * @throws Error where another text is there already: then somebody else wrote under our name
+ * Signs a batch statement and writes it to the object store. Idempotent.
+ * @throws Error if a different statement is already stored under its key
  */
 export const publishRoot = async (
   { store, keys }: { store: Store; keys: SigningKeys },
@@ -173,7 +173,8 @@ export const publishRoot = async (
     if (!(error instanceof ObjectExistsError)) throw error;
     const found = await readText(store, publishedKey);
     if (found === signed) return { statement: found, publishedKey };
-    // The keys may have been rotated since a run that was killed here: what counts is what was said.
+    // The keys may have been rotated since an earlier run crashed here, so compare the statement's content
+    // rather than its signature.
     const said = await readStatement(publicJwks(keys), found);
     if (typeof said !== 'string' && said.root === statement.root && said.orders === statement.orders) {
       return { statement: found, publishedKey };
@@ -184,14 +185,14 @@ export const publishRoot = async (
   }
 };
 
-/** Of the batch as a whole. */
+/** Creates verification errors that concern the whole batch. */
 const faultOf =
   ({ batchId }: Batch) =>
   (difference: string): VerificationError =>
     new VerificationError(batchId, [{ orderId: batchId, difference }]);
 
 /**
- * The published statement, and that the receipts lead to it: what all orders of a batch have in common.
+ * Checks the published statement's signature, and that the batch's receipts match its root.
  * @throws VerificationError
  */
 const requireStatement = async (
@@ -213,8 +214,8 @@ const requireStatement = async (
 const ordersAtOnce = 500;
 
 /**
- * The orders of a batch whose removal is open, each read back again now and held against its receipt: the published
- * statement's signature, the root over all leaves, its own leaf, its hash. Some hundreds at a time.
+ * Yields a batch's orders that await deletion, in groups of 500. Each is read back again and checked against
+ * the statement's signature, the Merkle root, its leaf and its hash.
  * @throws VerificationError
  */
 export async function* verifiedOrders(

@@ -24,7 +24,7 @@ let archived: string[];
 beforeAll(async () => {
   database = await testDatabase();
   const until = new Date('2025-01-01T00:00:00.000Z');
-  // Every order of the sandbox with its oddities, in few windows.
+  // Sandbox orders with all their irregularities, moved into a few windows.
   const items = Array.from({ length: 600 }, (_, at): Item => {
     const order = sandboxOrder(at, { count: 600, until }) as unknown as Item;
     const created = textOf(order.data_criacao)?.replace(/^\d{4}-\d\d-\d\d/, `2024-0${1 + (at % 2)}-10`);
@@ -45,7 +45,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** Rows of any reader as the columns that an item is rebuilt from. */
+/** Rebuilds items from any reader's rows, and returns their sorted hashes. */
 const hashes = (rows: readonly Record<string, unknown>[]): string[] =>
   rows
     .map((row) => {
@@ -92,7 +92,7 @@ describe('what was archived', () => {
 
   it('is read by icebird from the table’s metadata on, equal to the source item by item', async () => {
     const { metadata, metadataLocation } = await loadTable(archive.lake, archivedOrdersTable);
-    // icebird reads over fetch, and Node's has no `file:`.
+    // icebird reads with fetch, and Node's fetch does not support `file:` URLs.
     vi.stubGlobal('fetch', async (input: string | URL | Request, init?: RequestInit): Promise<Response> => {
       const path = fileURLToPath(input instanceof Request ? input.url : String(input));
       const { size } = await stat(path);

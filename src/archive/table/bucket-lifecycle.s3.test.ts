@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Bucket, lifecycleRules, openBucket } from './bucket-lifecycle.ts';
 
-/** The two parts of S3's API that the stand-ins of this machine lack: lifecycle rules and versions. */
+/** A fake of the two S3 features that the other local stand-ins lack: lifecycle rules and versions. */
 let server: Server;
 let bucket: Bucket;
 let config: string | undefined;

@@ -15,11 +15,11 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 type BucketOptions = { readonly region: string; readonly endpoint?: string };
 
 type LifecycleRequest = {
-  /** Of the archive's table: `warehouse/ordens/ordens_arquivadas-1a2b3c4d/`. */
+  /** Key prefix of the archive table, such as `warehouse/ordens/ordens_arquivadas-1a2b3c4d/`. */
   readonly tablePrefix: string;
   /** Age at which data files go to the colder class. */
   readonly coldDays: number;
-  /** A class that is read at once: Iceberg readers do not wait for a restore. */
+  /** A storage class with instant access, since Iceberg readers cannot wait for a restore. */
   readonly coldClass: 'GLACIER_IR' | 'STANDARD_IA';
   readonly noncurrentDays: number;
   readonly reportDays: number;
@@ -28,14 +28,14 @@ type LifecycleRequest = {
 const ours = 'lastro-archive-';
 
 /**
- * The rules: data files to a cold class with instant access, never expired (rows leave through Iceberg alone); versions
- * that were overwritten or deleted, and uploads that were broken off, removed; issued reports expired.
+ * Builds the lifecycle rules. Data files move to a cold class but never expire, since only Iceberg may remove
+ * rows. Noncurrent versions, incomplete uploads and issued reports expire.
  */
 export const lifecycleRules = (request: LifecycleRequest): LifecycleRule[] => [
   {
     ID: `${ours}cold`,
     Status: 'Enabled',
-    // S3 would not move smaller objects by itself either; said, so that it stays so.
+    // This is also S3's default minimum size. It is explicit in case the default changes.
     Filter: { And: { Prefix: `${request.tablePrefix}data/`, ObjectSizeGreaterThan: 128 * 1024 } },
     Transitions: [{ Days: request.coldDays, StorageClass: request.coldClass }],
   },
@@ -59,7 +59,7 @@ export const lifecycleRules = (request: LifecycleRequest): LifecycleRule[] => [
   },
 ];
 
-/** Rules as one text, whatever the order of their members, and of the members that the service adds as undefined. */
+/** Serialises rules for comparison, ignoring key order and the undefined members that the SDK adds. */
 const textOf = (rules: readonly LifecycleRule[]): string => canonicalJson(JSON.parse(JSON.stringify(rules)));
 
 const prefixOf = ({ Filter, Prefix }: LifecycleRule): string =>
@@ -80,7 +80,7 @@ const shortens = (rule: LifecycleRule, other: LifecycleRule): boolean => {
 
 export type Bucket = ReturnType<typeof openBucket>;
 
-/** @throws ExpectedError for a store that is no bucket */
+/** Opens the bucket of an `s3://` store. @throws ExpectedError for any other store */
 export const openBucket = (storeUrl: string, options: BucketOptions) => {
   const match = /^s3:\/\/([^/]+)(?:\/(.*))?$/.exec(storeUrl);
   if (!match)
@@ -110,7 +110,10 @@ export const openBucket = (storeUrl: string, options: BucketOptions) => {
       return { ...rule, Filter: { And: { ...Filter.And, Prefix: `${under}${Filter.And.Prefix ?? ''}` } } };
     return { ...rule, Filter: { Prefix: `${under}${Filter?.Prefix ?? ''}` } };
   };
-  /** The bucket's rules as they would be: those of others stay, in their order, and ours are behind them. */
+  /**
+   * Computes the bucket's new rules: existing rules from other sources in their order, followed by the
+   * archive's.
+   */
   const plannedRules = async (rules: readonly LifecycleRule[]) => {
     const before = await current();
     const others = before.filter(({ ID }) => !ID?.startsWith(ours));
@@ -132,7 +135,7 @@ export const openBucket = (storeUrl: string, options: BucketOptions) => {
         new PutBucketLifecycleConfigurationCommand({ Bucket, LifecycleConfiguration: { Rules: planned } }),
       );
     },
-    /** Removes all versions that are not the current one, and delete markers, under a prefix. Answers how many. */
+    /** Deletes all noncurrent versions and delete markers under a prefix, and returns their count. */
     purgeVersions: (prefix: string): Promise<number> => purge(client, Bucket, `${under}${prefix}`),
     close: (): void => client.destroy(),
   };

@@ -2,9 +2,9 @@ import { type Attributes, type AttributeValue, type Frequent, setAttribute } fro
 import { memberOf, quoteText } from '../quote.ts';
 
 /**
- * DynamoDB values as plain JSON that SQL can look into, without a loss: numbers are literals with all their digits,
- * and what JSON lacks stands under one key that begins with `$`. A map that could be taken for such a one (its only
- * key begins with `$`) is wrapped as `{"$map": …}`.
+ * Encodes a DynamoDB value losslessly as JSON that SQL can query. Numbers keep all their digits, and types
+ * that JSON lacks are wrapped in an object with a single `$` key. A real map whose only key starts with `$`
+ * is wrapped as `{"$map": …}`.
  */
 export const encodeValue = (value: AttributeValue): string => {
   const { S, N, M, L } = value as Frequent;
@@ -26,7 +26,10 @@ const jsonNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 const encodeNumber = (text: string): string =>
   jsonNumber.test(text) ? text : `{"$number":${JSON.stringify(text)}}`;
 
-/** Not the one that an order's hash is made with: a fault in either shows as another hash. */
+/**
+ * Deliberately separate from the encoder used for order hashes, so that a bug in either causes a hash
+ * mismatch.
+ */
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
 const encodeList = (list: readonly AttributeValue[]): string => {
@@ -42,7 +45,7 @@ const encodeMap = (map: Attributes): string => {
   return names.length === 1 && names[0]?.startsWith('$') ? `{"$map":${text}}` : text;
 };
 
-/** `"a":1,"b":2`, without braces. */
+/** Encodes a map's members without the braces: `"a":1,"b":2`. */
 export const encodeMembers = (map: Attributes, names: readonly string[] = Object.keys(map)): string => {
   let text = '';
   for (const name of names) {
@@ -52,11 +55,14 @@ export const encodeMembers = (map: Attributes, names: readonly string[] = Object
   return text;
 };
 
-/** JSON numbers of which a double would print other digits: many, a zero at the end, an exponent, less than a millionth. */
+/**
+ * Matches JSON numbers that may not round-trip through a double: many digits, a trailing zero, an exponent,
+ * or below one millionth.
+ */
 const inexact =
   /(?:^|[:,[])-?(?:\d[\d.]{15}|\d+\.\d*0(?=[,\]}]|$)|\d[\d.]*[eE]|0\.000000|(?<=-)0(?=[,\]}]|$))/;
 
-/** A number as its text. */
+/** The source text of a JSON number. */
 class Digits {
   readonly text: string;
   constructor(text: string) {
@@ -67,13 +73,13 @@ class Digits {
 const keepDigits = (_: string, value: unknown, { source = '' }: { source?: string }): unknown =>
   typeof value === 'number' ? new Digits(source) : value;
 
-/** Numbers that `fromJson` has met. */
+/** Running count of the numbers that `fromJson` has decoded. */
 let numbers = 0;
 
 /**
- * Reads what `encodeValue` wrote. Numbers are read by their text only where a double would print others: that takes four
- * times as long. A text without any is not searched for them.
- * @throws Error for text that `encodeValue` cannot have written. It names nothing of the text, which may be personal.
+ * Decodes the output of `encodeValue`. Parsing numbers from their source text is four times slower, so it is
+ * done only if a double would change one. Text without numbers skips that check.
+ * @throws Error for corrupt text. The message does not quote it, since it may be personal data.
  */
 export const decodeValue = (text: string): AttributeValue => {
   const before = numbers;

@@ -50,7 +50,7 @@ const allKeys = async (): Promise<OrderKey[]> => {
   return keys;
 };
 
-/** Rows of the archive with a key, and of those the ones in files that the lookup would read. */
+/** Counts all archive rows with a key, and those in the files that the lookup selects. */
 const rowsBehind = async ({
   kind,
   value,

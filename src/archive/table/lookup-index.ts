@@ -25,17 +25,17 @@ import {
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
 import { archivedOrdersTable } from './schema.ts';
 
-/** Which files of the archive hold an order, a contract, a client. */
+/** The index table that maps order, contract and client ids to the archive's data files. */
 export const orderLookupTable = 'ordens.ordens_arquivadas_busca';
 
 /**
- * One row for each key in each data file of the archive, and one of `tipo` `arquivo` for each file that was read
- * whole. A data file never changes, so a row is true for ever; a file without its `arquivo` row is simply not known
- * yet and has to be searched. That is why this table may be absent, late or behind a compaction, and no report gets
- * shorter by it. (Keys to month and area, as an index by content, could not tell "not there" from "not indexed".)
+ * The lookup has one row per key and data file, plus one row of `tipo` `arquivo` for each fully indexed file.
+ * Data files are immutable, so rows never become wrong, and a file without an `arquivo` row is simply
+ * searched. The table may therefore be missing or stale without affecting a report's results. (An index from
+ * keys to month and area could not distinguish "absent" from "not indexed".)
  *
- * `chave` is a hash of 32 bits: two keys that share one cost a file that is searched in vain, and rows of some five
- * bytes keep the table small beside the archive.
+ * `chave` is a 32-bit hash. A collision only costs searching one more file, and rows of about five bytes keep
+ * the table small.
  */
 const orderLookupDefinition: TableDefinition = {
   columns: [
@@ -58,20 +58,21 @@ const keyColumns: { readonly [Kind in OrderKeyKind]: string } = {
   participante: 'unnest(cliente_participante_id)',
 };
 
-// MD5 because every engine has it and DuckDB's own hash may change between versions; it guards nothing here.
+// MD5, because every engine has it and DuckDB's own hash may change between versions. It has no security role
+// here.
 const hashSql = (key: string): string => `CAST((md5_number(${key}) >> 96)::BIGINT - 2147483648 AS INTEGER)`;
 
 const hashOf = (key: string): number => createHash('md5').update(key).digest().readUInt32LE(12) - 2147483648;
 
-/** Files whose keys are read by one statement. */
+/** Number of data files that one statement indexes. */
 const filesAtOnce = 32;
 
-/** Of the lookup's own files: one holds the files that are known, each other one a kind of key. */
+/** The lookup's partitions: one for the list of indexed files, and one for each kind of key. */
 const fileKinds = ['arquivo', ...orderKeyKinds];
 
 /**
- * The lookup's rows of a plan's files, one file for each kind of key. What is kept and sorted are nine bytes a row: the
- * kind, the hash, and a number for the file instead of its location.
+ * Writes the lookup rows for a plan's files, one file per kind of key. Only nine bytes per row are held and
+ * sorted: the kind, the hash, and a file number instead of its path.
  */
 const writeRows = async (deps: RewriteDeps, lookup: Table, plan: ScanPlan): Promise<DataFile[]> => {
   const connection = await deps.session.connect();
@@ -101,7 +102,10 @@ const writeRows = async (deps: RewriteDeps, lookup: Table, plan: ScanPlan): Prom
   }
 };
 
-/** Adds to `lookup_keys` what files from the one at `first` on hold; `arquivo` is a file's place in the plan. */
+/**
+ * Adds the keys of the next group of files, starting at `first`, to `lookup_keys`. `arquivo` is the file's
+ * index in the plan.
+ */
 const collectKeys = async (
   { files, connection }: RewriteDeps & { connection: DuckDBConnection },
   plan: ScanPlan,
@@ -132,8 +136,8 @@ const collectKeys = async (
 type MayHold = (path: string) => boolean;
 
 /**
- * Asks the lookup for the files in which, for each clause, at least one of its keys occurs. Null where there is no
- * lookup. There is at least one key.
+ * Queries the lookup for files that contain at least one key of every clause. Requires at least one key.
+ * Returns null if there is no lookup table.
  */
 export const findOrderFiles = async (
   { lake, files, session }: RewriteDeps,
@@ -167,10 +171,10 @@ export const findOrderFiles = async (
     hashed.every((clause) => clause.some(({ kind, hash }) => placed.has(`${kind} ${hash} ${path}`)));
 };
 
-/** Rows after which a refresh commits what it has: a stop costs no more than that. */
+/** A refresh commits after this many rows, which bounds the work lost in an interruption. */
 const rowsAtOnce = 5_000_000;
 
-/** Fewer small files of a kind of key are not worth joining. */
+/** Minimum number of small files for compacting a lookup partition. */
 const joinedFiles = 8;
 
 /**
@@ -202,8 +206,8 @@ const knownFiles = async ({ lake, files, session }: RewriteDeps, lookup: Table):
 };
 
 /**
- * Adds what the lookup lacks: files of the archive that were just written, compacted or restored. Safe to stop and to run
- * again; reports search the files that are missing meanwhile. Answers how many files there were.
+ * Indexes the archive files that the lookup lacks, and returns their count. Safe to interrupt and repeat;
+ * reports search unindexed files in the meantime.
  */
 export const refreshOrderLookup = async (deps: FencedDeps, signal?: AbortSignal): Promise<number> => {
   const archive = await findTable(deps.lake, archivedOrdersTable);

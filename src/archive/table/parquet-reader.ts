@@ -2,18 +2,19 @@ import { type AsyncBuffer, parquetMetadataAsync, parquetReadObjects } from 'hypa
 import { compressors } from 'hyparquet-compressors';
 import type { OrderRow } from './row-codec.ts';
 
-// Loaded by threads: it knows nothing of the lake, whose code each of them would hold in memory.
+// Worker threads load this module, so it does not import the lake, whose code each thread would hold in
+// memory.
 
 /** A row of the lake's table as it was read back. */
 export type ArchivedRow = OrderRow & { readonly hash_versao: string; readonly arquivado_em: Date };
 
-// The default drops a byte order mark, which a text of an order may begin with.
+// By default TextDecoder strips a byte order mark, but an order's text may start with one.
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 const parsers = { stringFromBytes: (bytes: Uint8Array) => utf8.decode(bytes) };
 
 /**
- * Opens a data file whose row groups can be read one by one, with hyparquet: another implementation of Parquet than DuckDB,
- * which writes them. Only what is asked for is fetched. `name` is for errors.
+ * Opens a data file for reading by row group. It uses hyparquet, an implementation independent of DuckDB,
+ * which writes the files. Only the requested ranges are fetched. `name` is used in errors.
  */
 export const openArchivedFile = async (file: AsyncBuffer, name: string) => {
   const metadata = await parquetMetadataAsync(file);
@@ -24,7 +25,7 @@ export const openArchivedFile = async (file: AsyncBuffer, name: string) => {
     rows: async (group: number): Promise<ArchivedRow[]> => {
       const [rowStart, rowEnd] = [starts[group] as number, starts[group + 1] as number];
       const rows = await parquetReadObjects({ file, metadata, compressors, parsers, rowStart, rowEnd });
-      // Of a list that is null hyparquet says undefined.
+      // hyparquet returns undefined for a null list.
       for (const row of rows) row['cliente_participante_id'] ??= null;
       if (rows.length !== rowEnd - rowStart)
         throw new Error(

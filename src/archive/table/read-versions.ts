@@ -6,9 +6,9 @@ import { itemOf } from './row-codec.ts';
 import { archivedOrdersTable } from './schema.ts';
 
 /**
- * Reads archived versions back and rebuilds their items, window by window, a file's row group at a time. Each is held
+ * Reads archived versions and rebuilds their items, one window and row group at a time. Each is checked
  * against its hash.
- * @throws Error for a version that cannot be read back as it was archived
+ * @throws Error if a version is missing or does not match
  */
 export async function* readVersions(
   lake: Lake,

@@ -13,7 +13,7 @@ export async function* rowsOfFile(
   for (let group = 0; group < opened.groups; group++) yield await opened.rows(group);
 }
 
-/** A file of the lake as hyparquet reads it, by ranges. */
+/** Exposes a lake file to hyparquet through range reads. */
 export const bufferOf = (store: Store, { path, bytes }: { path: string; bytes: number }): AsyncBuffer => ({
   byteLength: bytes,
   slice: async (start, end = bytes) => {

@@ -15,7 +15,7 @@ const order = (more: Record<string, AttributeValue> = {}): Item => ({
   ...more,
 });
 
-/** All of an item but the order of its names, which has no meaning. */
+/** Serialises an item exactly, except for the order of its attribute names, which has no meaning. */
 const exact = (item: Item): string =>
   JSON.stringify(item, (_, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)

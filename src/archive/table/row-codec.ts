@@ -47,9 +47,9 @@ const modelled = new Set([
 ]);
 
 /**
- * Puts an item into the columns, losing nothing: what a column cannot hold exactly (another type than the contract's,
- * an instant in another form) stays under its own name in `_atributos`, and `itemOf` takes it from there.
- * @throws InvalidItemError for an item without a column that the table requires
+ * Converts an item to a row losslessly. A value that its column cannot hold exactly, such as an unexpected
+ * type or timestamp format, is also stored in `_atributos`, from where `itemOf` restores it.
+ * @throws InvalidItemError if a required attribute is missing or invalid
  */
 export const rowOf = (item: Item): OrderRow => {
   const kept: Record<string, AttributeValue> = {};
@@ -74,7 +74,7 @@ export const rowOf = (item: Item): OrderRow => {
   if (at.toISOString() !== created) keep('data_criacao');
   const parties = participantColumns(item.participantes);
   if (!parties.exact) keep('participantes');
-  // Before the metadata are written: these may keep something in them.
+  // These must run before the metadata is encoded, since they may add to `kept`.
   const contract = columnText(item.contrato_id) ?? null;
   if (contract === null || !isText(item.contrato_id)) keep('contrato_id');
   const version = versionOf(item.versao) ?? keep('versao');
@@ -119,7 +119,9 @@ const columnText = (value: AttributeValue | undefined): string | undefined => {
 
 const iso = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d))$/;
 
-/** An instant with its zone, to the millisecond; a text of any other form is none. */
+/**
+ * Parses an ISO 8601 timestamp with a zone, to millisecond precision. Returns undefined for any other format.
+ */
 export const instantOf = (text: string): Date | undefined => {
   if (!iso.test(text)) return undefined;
   const at = new Date(text);
@@ -132,8 +134,8 @@ const versionOf = (value: AttributeValue | undefined): bigint | undefined => {
 };
 
 /**
- * The members of `metadados`, and beside them `_atributos` where there is anything to keep. Metadata that are no map,
- * an empty one, or have a key of that name are kept inside it, so that both can be told apart again.
+ * Encodes the members of `metadados`, plus `_atributos` if there are extra attributes. Metadata that is not a
+ * map, is empty, or has a conflicting key goes inside `_atributos`, so that decoding is unambiguous.
  */
 const encodeMetadata = (
   metadata: AttributeValue | undefined,
@@ -150,7 +152,7 @@ const encodeMetadata = (
 
 type Metadata = { readonly metadata?: AttributeValue; readonly kept: Attributes };
 
-/** The opposite: the metadata as a plain map, and what was kept. */
+/** The inverse of `encodeMetadata`: splits a value into the metadata and the extra attributes. */
 const splitMetadata = (value: AttributeValue): Metadata => {
   if (!('M' in value)) throw new Error('a metadata column is corrupt: expected an object');
   const own: Record<string, AttributeValue> = {};
@@ -168,11 +170,14 @@ type ParticipantColumns = {
   readonly ids: string[] | null;
   readonly metadata: string | null;
   readonly logs: string | null;
-  /** The three columns give the attribute back. */
+  /** Whether the three columns can reproduce the attribute exactly. */
   readonly exact: boolean;
 };
 
-/** The people whom participants of any form name: maps with an id, ids alone, in lists, sets or maps by role. */
+/**
+ * Extracts participant ids from any representation: maps with an id or bare ids, in lists, sets or maps by
+ * role.
+ */
 const idsIn = (value: AttributeValue): string[] => {
   if ('L' in value) return value.L.flatMap(idsIn);
   if ('M' in value) {
@@ -203,7 +208,7 @@ const participantColumns = (participants: AttributeValue | undefined): Participa
     const kept: Record<string, AttributeValue> = {};
     for (const name of Object.keys(map)) {
       if (name === 'cliente_participante_id' || name === 'metadados') continue;
-      // A null of the column means "none", so a null of the order is kept apart.
+      // In the column, null means "absent", so an explicit NULL value is stored with the extra attributes.
       if (name === 'logs_eventos' && !('NULL' in (map[name] as AttributeValue))) continue;
       setAttribute(kept, name, map[name] as AttributeValue);
     }
@@ -249,7 +254,7 @@ const splitList = (text: string): Metadata[] => {
   return value.L.map((each) => ('NULL' in each ? { kept: {} } : splitMetadata(each)));
 };
 
-/** Gives the item back as it was. @throws Error for columns that `rowOf` cannot have written */
+/** Rebuilds the original item from a row. @throws Error if the columns are corrupt */
 export const itemOf = (row: OrderRow): Item => {
   const item: Record<string, AttributeValue> = {};
   const put = (name: string, value: AttributeValue | undefined): void => {

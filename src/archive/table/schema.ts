@@ -40,5 +40,5 @@ export const archivedOrdersDefinition: TableDefinition = {
   sortBy: [{ column: 'cliente_requisitante_id' }, { column: 'data_criacao' }],
 };
 
-/** The start of the keys of every folder that a table of this name has had. */
+/** Returns the key prefix shared by all folders that a table of this name has ever had. */
 export const folderPrefixOf = (table: string): string => `warehouse/${table.replace('.', '/')}-`;

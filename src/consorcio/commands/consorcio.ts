@@ -9,11 +9,11 @@ import { type OpenedDatabase, openDatabase } from '../database/open-database.ts'
 import { quotaParamsSchema, simulationBodySchema } from '../http-schema.ts';
 import { findQuota, simulateFor } from '../queries.ts';
 
-/** The base that the API reads: see `CONSORCIO_URL`. */
+/** Opens the same consórcio database as the API; see `CONSORCIO_URL`. */
 const baseOf = async (context: CliContext): Promise<OpenedDatabase> =>
   openDatabase(context.config().CONSORCIO_URL ?? addressOf(await context.postgres()));
 
-/** What the API answers as a problem is what a terminal shows as an expected failure. */
+/** Converts an API problem into an expected command-line error. */
 const asExpected = (error: unknown): never => {
   if (!(error instanceof Problem)) throw error;
   const why = error.cause instanceof Error ? [error.cause.message] : [];
@@ -77,7 +77,7 @@ const simulationText = ({ parcela, reajuste, lance, ...plan }: Simulation): stri
       : []),
   ].join('\n');
 
-/** `lastro consorcio simulate` */
+/** Implements `lastro consorcio simulate`. */
 export const simulateCommand = async (
   context: CliContext,
   { lance, embutido, json, ...wish }: SimulateOptions,
@@ -89,7 +89,7 @@ export const simulateCommand = async (
   await writeOutput(context, json, answer, simulationText(answer));
 };
 
-/** `lastro consorcio quota` */
+/** Implements `lastro consorcio quota`. */
 export const quotaCommand = async (context: CliContext, grupo: string, cota: string): Promise<void> => {
   const key = parse(quotaParamsSchema, { grupo, cota });
   const today = dayInBrazil(new Date());
@@ -120,7 +120,7 @@ const comparisonText = ({ simulations, quotas, differences }: Comparison): strin
       : []),
   ].join('\n');
 
-/** `lastro consorcio compare` @throws ExpectedError with exit code 1 where an answer differs */
+/** Implements `lastro consorcio compare`. @throws ExpectedError with exit code 1 if any result differs */
 export const compareCommand = async (context: CliContext, options: CompareOptions): Promise<void> => {
   const quotas = Number(options.quotas);
   if (!(Number.isInteger(quotas) && quotas > 0))

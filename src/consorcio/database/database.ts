@@ -4,14 +4,14 @@ import { type Query, selectRows } from './read.ts';
 
 export type QuotaKey = { readonly grupo: string; readonly numero: number };
 
-/** The consórcio database, on either server. */
+/** The consórcio database, on SQL Server or PostgreSQL. */
 export type ConsorcioDatabase = {
   /** Every credit that a group sells or sold. */
   readonly plans: () => Promise<readonly Plan[]>;
   readonly indexMonths: () => Promise<readonly IndexMonth[]>;
-  /** A quota as its present holder has it; undefined where nobody has it. */
+  /** Returns a quota with its current holder, or undefined if it has none. */
   readonly quota: (grupo: string, numero: number) => Promise<Quota | undefined>;
-  /** Every quota that somebody has. */
+  /** Returns the keys of all quotas that have a holder. */
   readonly quotaKeys: () => Promise<readonly QuotaKey[]>;
 };
 

@@ -7,22 +7,24 @@ import { codeOf } from '../../shared/errors.ts';
 import { type ConsorcioDatabase, databaseOn } from './database.ts';
 import type { Query } from './read.ts';
 
-/** Where the move puts the tables of `dbo`. */
+/** The PostgreSQL schema into which the migration copies the tables of `dbo`. */
 export const schema = 'consorcio';
 
-/** No question takes longer. */
+/** Query timeout. */
 const maxSeconds = 20;
 
 type Opened = { readonly query: Query; readonly close: () => Promise<void> };
 
-/** The client is told no more; logs and terminals show the cause. */
+/**
+ * Creates an `unavailable` problem. API clients see only `detail`; logs and terminals also show the cause.
+ */
 const unavailable = (detail: string, cause: unknown): Problem =>
   Object.assign(new Problem('unavailable', detail), { cause });
 
-/** Every value as the server prints it: no decimal goes by way of a double. */
+/** Returns every value as text, so that no decimal passes through a double. */
 const asText = { getTypeParser: () => (value: string) => value } as unknown as pg.CustomTypesConfig;
 
-/** PostgreSQL's codes for a schema, a table and a column that are not there. */
+/** PostgreSQL's error codes for a missing schema, table and column. */
 const absentCodes = new Set(['3F000', '42P01', '42703']);
 
 const onPostgres = (url: string, max: number): Opened => {
@@ -50,11 +52,14 @@ const onPostgres = (url: string, max: number): Opened => {
   return { query, close: () => pool.end() };
 };
 
-/** T-SQL has no other escape in a text than the doubled quote. */
+/** Formats a T-SQL literal. Doubling quotes is the only escaping that its strings need. */
 const literal = (value: string | number | undefined): string =>
   typeof value === 'number' ? String(value) : `N'${value?.replaceAll("'", "''")}'`;
 
-/** A session for each question: the old base is asked only until the switch, and no question waits for one that hangs. */
+/**
+ * Opens one session per query. The legacy database is used only until the cutover, and a hanging query then
+ * blocks no other.
+ */
 const onSqlServer = (url: string): Opened => ({
   query: async (text, values) => {
     const statement = text.replace(/\$(\d+)/g, (_, number: string) => literal(values[Number(number) - 1]));

@@ -8,15 +8,17 @@ export type Selection<Column extends string> = {
   readonly order: string;
 };
 
-/** Runs a statement whose `$1`, `$2` … are these values. Answers every value as PostgreSQL prints it. */
+/** Runs a statement with `$1`, `$2` … parameters. Returns every value in PostgreSQL's text format. */
 export type Query = (sql: string, values: readonly (string | number)[]) => Promise<(string | null)[][]>;
 
-/** A row by the names of its columns. A value that is missing or no number of its kind is told with its column. */
+/**
+ * Typed access to a row by column name. A missing or malformed value throws an error that names its column.
+ */
 export type Row<Column extends string> = {
   readonly text: (column: Column) => string;
   readonly optional: (column: Column) => string | undefined;
   readonly integer: (column: Column) => number;
-  /** As a whole number of units of its `places`-th decimal. */
+  /** Reads a decimal as an integer scaled by 10^`places`. */
   readonly decimal: (column: Column, places: number) => bigint;
 };
 

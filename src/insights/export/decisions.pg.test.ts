@@ -43,7 +43,7 @@ it('takes credit decisions over once, and takes out those that the desk has remo
   expect(await run()).toBe(2);
   expect(await rows()).toEqual(left);
 
-  // A table of an earlier release gets the columns of reviews, and an answer reaches it.
+  // A table from an earlier release gains the review columns, and a review's outcome is exported.
   await changeSchema(lake, 'gold.decisoes_credito', [{ drop: 'decisao_final' }]);
   await pool.query(`UPDATE decisoes_credito SET encaminhada = true WHERE decisao_id = 'dec_1';
     INSERT INTO revisoes_decisao (decisao_id, pedida_em, pedida_por, pedido, responder_ate) VALUES ('dec_1', now(), 'a', 'b', now())`);

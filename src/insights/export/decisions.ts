@@ -16,8 +16,7 @@ import { lakeTables } from './tables.ts';
 
 const name = 'gold.decisoes_credito';
 
-/** Decisions of one commit. */
-// One statement, as with orders. A decision that is gone has no area.
+// One statement reads the queue and the decisions from the same snapshot. A deleted decision has a null area.
 const changedSql = `
   SELECT f.sequencias, json_build_object('decisao_id', f.decisao_id, 'proposta_id', proposta_id, 'area_id', area_id,
     'modelo', modelo, 'versao', versao, 'data_decisao', data_decisao, 'pontuacao', pontuacao, 'probabilidade', probabilidade,
@@ -51,8 +50,9 @@ const openTable = async ({ pool, lake }: ExportDeps, { fence }: ExportLease): Pr
 };
 
 /**
- * Brings credit decisions to the lake, and takes those out that the desk has removed. Answers how many changes it took over.
- * @throws TableConflictError others rewrote the same files: the next turn does it
+ * Exports changed credit decisions to the lake, and removes deleted ones. Returns the number of queued
+ * changes processed.
+ * @throws TableConflictError if another writer rewrote the same files; the next export retries
  */
 export const exportDecisions = async (deps: ExportDeps, turn: ExportLease): Promise<number> => {
   const { pool, lake, session } = deps;

@@ -10,7 +10,7 @@ export type ExportDeskDeps = {
   readonly pool: Pool;
   readonly lake: Lake;
   readonly files: FileCache;
-  /** A folder of this process alone. */
+  /** A work folder private to this process. */
   readonly folder: string;
   readonly signal: AbortSignal;
 };

@@ -46,7 +46,7 @@ const decide = async (id: string, at: Date, quorum: boolean): Promise<void> => {
   );
 };
 
-/** What the lake and the figures must say, by SQL of their own over the desk's tables. */
+/** Checks the lake and the daily totals against independent SQL queries on the desk's tables. */
 const expectSame = async (): Promise<void> => {
   const { rows: orders } = await deps.pool.query(
     `SELECT envelope_id, status_envelope, requisitante_id, coro_completo, motivo_falha FROM envelopes ORDER BY envelope_id`,
@@ -98,7 +98,8 @@ describe('exportOrders', () => {
 
   it('killed anywhere and run again leaves the lake the same, with few files however many commits there are', async () => {
     for (const [index, point] of ['staged', 'written', 'committing', 'committed'].entries()) {
-      // Keys of the same millisecond sort at random, and so would the number of files.
+      // Use distinct times: ids from the same millisecond sort randomly, which would make the file count
+      // random.
       const id = await place(noon(10 + index));
       await decide(id, noon(15), true);
       const dying = run({

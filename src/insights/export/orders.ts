@@ -36,8 +36,8 @@ const stagesTable = 'gold.etapas_envelope';
 /** Changes per commit. */
 export const batchSize = 50_000;
 
-// One statement, so that of each change it sees either the order as it is after it, or no row in the queue.
-// An order that is gone has no area. A stage lasts until the next one, or the end.
+// One statement reads the queue and the orders from the same snapshot, so each queued change is seen with its
+// effect. A deleted order has a null area. A stage lasts until the next stage or the order's end.
 const changedSql = `
   SELECT f.sequencias, f.envelope_id, json_build_object(
     'envelope_id', f.envelope_id, 'area_id', e.area_id, 'data_criacao', e.data_criacao,
@@ -83,9 +83,9 @@ const stagedColumns = {
 };
 
 /**
- * Brings the orders that changed to the lake, at most 50,000: tables, figures by day and queue move in one transaction, so
- * it may be killed anywhere and run again. Answers how many changes it took over.
- * @throws TableConflictError others rewrote the same files: the next turn does it
+ * Exports up to 50,000 queued order changes to the lake, and returns their count. The lake tables, daily
+ * totals and queue change in one transaction, so it is safe to kill and repeat.
+ * @throws TableConflictError if another writer rewrote the same files; the next export retries
  */
 export const exportOrders = async (deps: ExportDeps, turn: ExportLease): Promise<number> => {
   const { pool, session } = deps;
@@ -157,7 +157,10 @@ const openTables = async (
   });
 };
 
-/** Queued removals stay: nothing else tells the lake to forget those orders' requesters. */
+/**
+ * Queues every order for export. Queued deletions are kept, since only they remove those orders' requesters
+ * from the lake.
+ */
 const queueAll = async (tx: Db): Promise<void> => {
   await tx.query('DELETE FROM envelopes_a_exportar f USING envelopes e WHERE e.envelope_id = f.envelope_id');
   await tx.query(
@@ -168,7 +171,7 @@ const queueAll = async (tx: Db): Promise<void> => {
 const oldRows = ({ matched }: Upsert): string =>
   `(SELECT * EXCLUDE (${fileColumn}, ${rowColumn}) FROM ${matched})`;
 
-// An order that the desk has removed goes on being counted, and names nobody any more.
+// An order deleted from the desk stays in the lake for the statistics, but without its requester.
 const newOrdersSql = (taken: string): string => `
   CREATE OR REPLACE TABLE ordens_novas AS
   SELECT * EXCLUDE (etapas) FROM mudadas WHERE area_id IS NOT NULL
@@ -183,7 +186,7 @@ const newStagesSql = (taken: string): string => `
   UNION ALL BY NAME
   SELECT * FROM ${taken} WHERE envelope_id IN (SELECT envelope_id FROM mudadas WHERE area_id IS NULL)`;
 
-/** What the new rows add to the figures, less what the old ones had added. */
+/** SQL for the change in the daily totals: the new rows' contribution minus that of the old rows. */
 const orderFiguresSql = (taken: string): string => `
   SELECT ${dayOf('data_criacao')} AS dia, area_id, plataforma_id, meio_assinatura_id, status_envelope,
     coalesce(motivo_falha, '') AS motivo_falha, sum(n) AS ordens,

@@ -17,10 +17,12 @@ import { type LakeTableName, lakeTables } from './tables.ts';
 
 const dimensions = ['areas', 'meios_assinatura', 'plataformas', 'status_envelope'] as const;
 
-/** Of the snapshot's summary: a hash of what the dimension had when it was written. */
+/** The snapshot summary key that holds a hash of the dimension's content. */
 const contentKey = 'lastro.content';
 
-/** Writes each dimension anew that is not as the desk has it. Earlier states stay readable by their snapshots. */
+/**
+ * Rewrites each dimension table whose content has changed. Earlier states stay readable in older snapshots.
+ */
 export const exportDimensions = async (deps: ExportDeps, { fence }: ExportLease): Promise<void> => {
   const { lake, pool } = deps;
   for (const dimension of dimensions) {
@@ -39,7 +41,7 @@ export const exportDimensions = async (deps: ExportDeps, { fence }: ExportLease)
   }
 };
 
-/** Keeps the views that every engine has in the lake as this version of the desk writes them. */
+/** Upserts the definitions of the desk's lake views, so that they match this release. */
 export const exportViews = async ({ pool }: Pick<ExportDeps, 'pool'>): Promise<void> => {
   await pool.query(
     `INSERT INTO lake_views SELECT * FROM json_to_recordset($1) AS v (name text, about text, sql text)
@@ -49,10 +51,10 @@ export const exportViews = async ({ pool }: Pick<ExportDeps, 'pool'>): Promise<v
   );
 };
 
-/** Days of calls that one commit takes over. */
+/** Maximum days of partner calls exported per commit. */
 const maxDays = 31;
 
-/** Writes the days anew whose calls to partners were counted on. */
+/** Rewrites the daily partitions whose partner call counts have changed since the last export. */
 export const exportPartnerCalls = async (deps: ExportDeps, { fence }: ExportLease): Promise<void> => {
   const { lake, pool } = deps;
   const { rows } = await pool.query<{ dia: string; row: string }>(
@@ -62,7 +64,7 @@ export const exportPartnerCalls = async (deps: ExportDeps, { fence }: ExportLeas
      WHERE dia IN (SELECT DISTINCT dia FROM consultas_parceiros WHERE consultas <> exportadas ORDER BY dia LIMIT ${maxDays})`,
   );
   const name = 'gold.consultas_parceiros';
-  // Also where there is nothing to write yet: a view stands on it.
+  // Create the table even if there is nothing to export yet, because a view depends on it.
   const table = await openTable(deps, name);
   if (rows.length === 0) return;
   const lines = rows.map(({ row }) => row);
@@ -73,7 +75,7 @@ export const exportPartnerCalls = async (deps: ExportDeps, { fence }: ExportLeas
     { fence },
     [{ table, replacePartitions: partitions, with: add }],
     async (tx) => {
-      // As many as were read: what was counted since then is still to be taken over.
+      // Mark only the counts that were read as exported; calls counted since then remain pending.
       await tx.query(
         `UPDATE consultas_parceiros c SET exportadas = n.consultas
        FROM json_to_recordset($1) AS n (dia date, parceiro text, fluxo text, area_id text, resultado text, ate_ms bigint, consultas bigint)
@@ -85,7 +87,7 @@ export const exportPartnerCalls = async (deps: ExportDeps, { fence }: ExportLeas
   );
 };
 
-/** A table of the lake, made where it is not there. */
+/** Loads a lake table, creating it if necessary. */
 const openTable = async ({ lake }: ExportDeps, name: LakeTableName): Promise<Table> =>
   (await findTable(lake, name)) ?? createTable(lake, name, lakeTables[name]);
 

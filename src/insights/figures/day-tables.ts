@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 
-/** Tables of figures by day: what a row is of, and what is added up in it. */
+/** The tables of daily totals, with their key columns (`of`) and summed columns (`sums`). */
 const dayTables = {
   ordens_por_dia: {
     of: {
@@ -32,7 +32,9 @@ const dayTables = {
 
 export type DayTable = keyof typeof dayTables;
 
-/** Adds figures to those that are there. Rows are locked in one order, so that two who add wait and do not deadlock. */
+/**
+ * Adds rows to the daily totals. Rows are locked in key order, so that concurrent writers do not deadlock.
+ */
 export const addFigures = async (db: Db, table: DayTable, rows: readonly object[]): Promise<void> => {
   if (rows.length === 0) return;
   const { of, sums } = dayTables[table];

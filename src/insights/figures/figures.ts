@@ -4,7 +4,7 @@ import type { adoptionSchema } from '../schema.ts';
 import { type Period, periodBefore } from './period.ts';
 import { quantile, type Steps } from './steps.ts';
 
-/** The tables' words for stages, and the API's. */
+/** Maps the stage names in the tables to those in the API. */
 const stageNames = {
   processamento: 'processing',
   espera_parceiro: 'waiting_partner',
@@ -24,8 +24,8 @@ type OrderRow = {
   undecided: number;
 };
 
-// One pass over the days' rows, for everything that a page shows. A reason is one of orders without quorum: what was
-// cancelled or not decided in time is no refusal.
+// Computes every breakdown of the page in one pass over the daily totals. Failure reasons count only orders
+// without quorum; cancelled and timed-out orders are not refusals.
 const ordersSql = `
   SELECT g.*, coalesce(a.nome_area, p.nome_plataforma, m.tipo_assinatura) AS name
   FROM (
@@ -57,7 +57,7 @@ const figuresOf = (row: Pick<OrderRow, 'orders' | 'quorum' | 'noQuorum' | 'undec
   };
 };
 
-/** How many orders there were and what became of them, by everything that they are told apart by. */
+/** Returns order counts and outcomes, in total and by day, area, platform, method and failure reason. */
 export const orderFigures = async (db: Db, period: Period) => {
   const [{ rows }, { rows: earlier }] = await Promise.all([
     db.query<OrderRow>(ordersSql, values(period)),
@@ -99,7 +99,7 @@ type CallRow = {
 const sumOf = <Row>(rows: readonly Row[], of: (row: Row) => number): number =>
   rows.reduce((sum, row) => sum + of(row), 0);
 
-/** Null: no price was set for any of them. */
+/** Sums the cost of calls in cents. Returns null if none of them had a price. */
 const costOf = (rows: readonly Pick<CallRow, 'cost'>[]): number | null =>
   rows.every(({ cost }) => cost === null)
     ? null
@@ -107,7 +107,7 @@ const costOf = (rows: readonly Pick<CallRow, 'cost'>[]): number | null =>
 
 const quantiles = (steps: Steps) => ({ medianMs: quantile(steps, 0.5), p95Ms: quantile(steps, 0.95) });
 
-/** What the partners took, in time and money. Calls that we gave up say nothing about a partner. */
+/** Returns call counts, latency and cost by partner. Calls that Lastro cancelled are excluded. */
 export const partnerFigures = async (db: Db, period: Period) => {
   const [{ rows }, { rows: placed }] = await Promise.all([
     db.query<CallRow>(
@@ -152,7 +152,7 @@ type StageRow = {
   ms: number;
 };
 
-/** Where orders spend their time: the stage that takes the most of it first. */
+/** Returns the time that orders spend in each stage, largest total first. */
 export const stageFigures = async (db: Db, period: Period) => {
   const { rows } = await db.query<StageRow>(
     `SELECT etapa AS stage, parceiro AS partner, ate_ms::float8 AS "upTo", sum(etapas)::float8 AS count,
@@ -182,7 +182,9 @@ export const stageFigures = async (db: Db, period: Period) => {
   };
 };
 
-/** Which areas use the desk, since when and how much; also those that have stopped. */
+/**
+ * Returns each area's first and last day of use and its volume, including areas that are no longer active.
+ */
 export const adoptionFigures = async (db: Db, period: Period) => {
   const before = periodBefore(period);
   const { rows } = await db.query<z.output<typeof adoptionSchema>['items'][number]>(

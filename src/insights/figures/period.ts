@@ -2,7 +2,7 @@ import { type Principal, requestedAreas } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 
-/** Days of São Paulo, both included, and the areas whose figures may be seen; null: all. */
+/** An inclusive range of São Paulo days, and the areas whose figures are visible; null means all areas. */
 export type Period = {
   readonly from: string;
   readonly to: string;
@@ -16,12 +16,12 @@ const shift = (day: string, days: number): string =>
 
 const defaultDays = 30;
 
-/** More days than this in one answer are for SQL. */
+/** Longest period that the API serves. Longer ones need a SQL query. */
 const maxDays = 731;
 
 /**
- * What a request for figures is about: the last 30 days where it does not say, one of the token's areas or all of them.
- * @throws Problem `forbidden` for an area of others, `validation-failed` for days that are no period
+ * Resolves a request's period and areas. The defaults are the last 30 days and all of the token's areas.
+ * @throws Problem `forbidden` for an area outside the token; `validation-failed` for an invalid period
  */
 export const periodOf = (
   principal: Principal,
@@ -47,7 +47,7 @@ export const periodOf = (
 const daysOf = ({ from, to }: Pick<Period, 'from' | 'to'>): number =>
   (Date.parse(to) - Date.parse(from)) / dayMs + 1;
 
-/** As many days before the period. */
+/** Returns the preceding period of the same length. */
 export const periodBefore = (period: Period): Period => {
   const days = daysOf(period);
   return { ...period, from: shift(period.from, -days), to: shift(period.to, -days) };

@@ -13,7 +13,7 @@ import { jsonOption, systemOption, timelineOption } from './options.ts';
 
 type Json = { json?: boolean };
 
-/** `lastro backup` */
+/** Registers the `lastro backup` commands. */
 export const addBackupCommands = (program: Command, context: CliContext): void => {
   const backup = program
     .command('backup')
@@ -97,7 +97,7 @@ const verify = async (
   const verdict = await withOpened(openBackupStore(config), ({ store }) =>
     verifyBackups({ ...target, store }, context.signal),
   );
-  // The database may be the very thing that is lost.
+  // Ignore a failure to clear the alert, since the database itself may be lost.
   if (verdict.intact) await clearLoss(config, verdict).catch(() => {});
   else process.exitCode = 1;
   await writeOutput(context, json, verdict, verdictText(verdict));

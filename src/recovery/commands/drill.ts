@@ -14,7 +14,7 @@ import { jsonOption, parseTime } from './options.ts';
 
 type DrillOptions = { at?: string; json?: boolean };
 
-/** `lastro drill` */
+/** Registers `lastro drill`. */
 export const addDrillCommand = (program: Command, context: CliContext, reconcile: Reconcile): void => {
   program
     .command('drill')

@@ -11,7 +11,7 @@ const describeHolder = ({ region, at, alone }: Holder, hasExternalDatabase: bool
   return `Active region: ${region}. Lease last renewed at ${at}.${hasExternalDatabase ? '' : ` ${copies}`}`;
 };
 
-/** `lastro region` */
+/** Registers the `lastro region` commands. */
 export const addRegionCommands = (program: Command, context: CliContext): void => {
   const withRegion = async (work: (region: OpenedRegion) => Promise<void>): Promise<void> => {
     const region = await openRegion(context.config());

@@ -20,7 +20,7 @@ type RestoreOptions = {
   json?: boolean;
 };
 
-/** `lastro restore` */
+/** Registers `lastro restore`. */
 export const addRestoreCommand = (program: Command, context: CliContext, reconcile: Reconcile): void => {
   program
     .command('restore')

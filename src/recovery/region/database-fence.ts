@@ -3,7 +3,7 @@ import { ensureEpoch } from '../../platform/postgres/epochs.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
 
-/** The region that last worked on a database, and how long ago by that database's clock. */
+/** The region that last used a database, and the age of its claim by that database's clock. */
 export type DatabaseClaim = { readonly region: string; readonly ageMs: number };
 
 /**
@@ -11,7 +11,7 @@ export type DatabaseClaim = { readonly region: string; readonly ageMs: number };
  * when the lease store is unreachable. Every function rejects if the database is unreachable or read-only.
  */
 export type DatabaseFence = {
-  /** undefined if no region has claimed this database yet. */
+  /** Returns the current claim, or undefined if no region has claimed this database yet. */
   readonly read: () => Promise<DatabaseClaim | undefined>;
   /**
    * Claims the database for this region.

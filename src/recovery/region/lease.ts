@@ -15,7 +15,7 @@ export type RegionLeaseOptions = RenewalOptions & {
 
 /** The lease of the region that accepts orders. */
 export type RegionLease = {
-  /** The region whose database had all orders when this process got the lease. */
+  /** The region whose database had all orders when this process acquired the lease. */
   readonly data: string;
   /** Stops renewing. The region keeps the lease until it expires, so a restart causes no failover. */
   readonly close: () => void;
@@ -58,7 +58,7 @@ export const acquireRegionLease = async (
   }
 };
 
-/** @throws the lease store's errors */
+/** Makes one attempt to acquire the lease. @throws the lease store's errors */
 const tryLease = async (
   { name, store }: Region,
   seen: Observed,

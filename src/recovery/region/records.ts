@@ -7,13 +7,13 @@ import type { LeaseTiming } from './timing.ts';
 
 /** Earlier releases reject unknown fields and share the lease during an upgrade: do not add any. */
 const holderSchema = z.strictObject({
-  /** Accepts orders as long as it keeps writing records. */
+  /** The active region. It accepts orders as long as it keeps writing records. */
   region: z.string(),
   /** The region whose database has all orders so far. */
   data: z.string(),
-  /** It may have orders that Lastro has not copied anywhere else. */
+  /** Whether the active region may have orders without a second copy. */
   alone: z.boolean(),
-  /** Informational: the clocks of two regions are never compared. */
+  /** When the record was written. It is informational, since the clocks of two regions are never compared. */
   at: z.iso.datetime(),
 });
 
@@ -56,7 +56,7 @@ export const readHolder = async (store: Store, recent?: LeaseRecord): Promise<Le
     for await (const { key } of store.list(folder)) if (key > last) last = key;
     if (last === '') return undefined;
     const record = await readRecord(store, Number.parseInt(last.slice(folder.length), 10));
-    // Otherwise it was deleted after the listing.
+    // If the record was deleted after the listing, list again.
     if (record) return record;
   }
 };

@@ -5,15 +5,15 @@ import { type LeaseTiming, pollMs, withTimeout } from './timing.ts';
 
 export type RenewalOptions = LeaseTiming & {
   readonly notice: (line: string) => void;
-  /** This process must stop accepting orders at once. */
+  /** Called when the lease is lost. This process must then stop accepting orders at once. */
   readonly onLost: (reason: string) => void;
-  /** Absent with the embedded database, which only the lease fences. */
+  /** The fence of an external database. Absent with the embedded database, which only the lease fences. */
   readonly database?: DatabaseFence | undefined;
 };
 
 /** What a process knows of its region's lease. Times are those of its own clock. */
 export type LeaseView = {
-  /** Absent if the process started while the lease store was unreachable. */
+  /** The newest known record. Absent if the process started while the lease store was unreachable. */
   last: LeaseRecord | undefined;
   /** No newer record than `last` existed at this time. */
   newestAt: number;
@@ -85,7 +85,10 @@ type PollOptions = RenewalOptions & {
   readonly mayRenew: () => boolean;
 };
 
-/** One round with the lease store: reads it, and renews it if that is up to this process. Never rejects. */
+/**
+ * Creates the poll step, which reads the lease and renews it if this process is responsible. It never
+ * rejects.
+ */
 const openPoll = ({ name, store }: Region, view: LeaseView, options: PollOptions): (() => Promise<void>) => {
   const { ttlMs, clock, notice, database, lose, mayRenew } = options;
   let missedPolls = 0;
@@ -101,7 +104,8 @@ const openPoll = ({ name, store }: Region, view: LeaseView, options: PollOptions
       // A restore or the WAL supervisor writes a single record with a change, and does not take over the renewals.
       const [before, after] = [view.last?.holder, last?.holder];
       const isChange = before?.data !== after?.data || before?.alone !== after?.alone;
-      // Written after the previous read began, which is all that can be known without comparing clocks.
+      // The record was written after the previous read began. Nothing more can be known without comparing
+      // clocks.
       Object.assign(view, { renewedAt: view.newestAt, isRenewer: view.isRenewer && isChange });
       missedPolls = 0;
     }

@@ -10,17 +10,17 @@ const compress = promisify(zstdCompress);
 const decompress = promisify(zstdDecompress);
 
 /**
- * With a checksum of the content: PostgreSQL takes a damaged record for the end of the log, and would come up, without a
- * word, with what was before it.
+ * zstd options with a content checksum. PostgreSQL would treat a damaged record as the end of the WAL, and
+ * silently start without the rest.
  */
 export const compression = {
   params: { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 },
 };
 
-/** The log of one database in the store of backups. */
+/** The WAL of one database in the backup store. */
 export type WalArchive = {
   readonly store: Store;
-  /** What PostgreSQL calls the system identifier: restored copies have it too. */
+  /** PostgreSQL's system identifier, which restored copies share. */
   readonly system: string;
   readonly segmentBytes: number;
 };
@@ -43,13 +43,13 @@ export const putPart = async (
   await archive.store.put(key, await compress(bytes, compression));
 };
 
-/** Stores a whole segment. Its parts may be removed then. */
+/** Stores a complete segment, after which its parts may be removed. */
 export const putSegment = async (archive: WalArchive, segment: Segment, bytes: Buffer): Promise<void> => {
   const key = `${folderOf(archive)}${segmentName(segment, archive.segmentBytes)}`;
   await archive.store.put(key, await compress(bytes, compression));
 };
 
-/** Removes the parts of a segment: those that `joined` has taken the place of, or all. */
+/** Removes a segment's parts: all of them, or only those that the merged part `joined` replaces. */
 export const removeParts = async (
   archive: WalArchive,
   segment: Segment,
@@ -63,7 +63,7 @@ export const removeParts = async (
   await mapSettled(old, 8, ({ key }) => archive.store.remove(key));
 };
 
-/** Removes what no backup needs any more; answers how many segments. */
+/** Removes the segments numbered below `first`, and returns their count. */
 export const removeSegmentsBefore = async (archive: WalArchive, first: bigint): Promise<number> => {
   const { segments } = await listWal(archive);
   const old = segments.filter(({ number }) => number < first);
@@ -89,7 +89,7 @@ const listParts = async (archive: WalArchive, name: string): Promise<Part[]> => 
 export type TimelineEnd = { readonly lsn: bigint; readonly writtenAt: Date };
 
 export type StoredWal = {
-  /** Includes segments of which only parts are stored. */
+  /** All stored segments, including partial ones. */
   readonly segments: readonly Segment[];
   /** History files by timeline. */
   readonly histories: ReadonlyMap<number, StoredHistory>;
@@ -161,7 +161,7 @@ export const readSegment = async (
 ): Promise<Buffer> => {
   const name = segmentName(segment, archive.segmentBytes);
   const whole = `${folderOf(archive)}${name}`;
-  // While its parts are read a receiver may complete the segment, and remove them.
+  // Retry, because a receiver may complete the segment and remove its parts while they are being read.
   for (let tries = 1; ; tries++) {
     try {
       return await read(archive.store, whole);
@@ -171,7 +171,8 @@ export const readSegment = async (
     try {
       const bytes = Buffer.alloc(archive.segmentBytes);
       const parts = await listParts(archive, name);
-      // They may overlap, and say the same then: a receiver that starts again sends the segment from its beginning.
+      // Parts may overlap with identical content, because a restarted receiver resends the segment from its
+      // start.
       await mapSettled(parts, 16, async ({ key, from }) =>
         (await read(archive.store, key)).copy(bytes, from),
       );

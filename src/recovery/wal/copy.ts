@@ -36,8 +36,8 @@ export const registerWalMetrics = (deps: GaugeDeps): void => {
 };
 
 /**
- * Whether everything that is committed now is in the second copy of the log too, or none is kept. For what must not be done
- * before: it waits a few seconds for the receiver.
+ * Whether all commits so far are in the backup store, waiting up to `timeoutMs` for the receiver. Also true
+ * if WAL streaming is not set up. Call it before an irreversible step.
  */
 export const isWalCopied = async (db: Db, timeoutMs = 5_000): Promise<boolean> => {
   const { rows } = await db.query<{ lsn: string }>(

@@ -10,7 +10,8 @@ export const closeWhenIdle = (client: pg.Client, wire: Wire, timeoutMs: number):
   const socket = wire.stream as Socket;
   const checks = 4;
   let [bytes, silent] = [socket.bytesRead, 0];
-  // Counts checks and not time, so that a process that was suspended does not take its own pause for the server's.
+  // Count checks rather than elapsed time, so that a suspended process does not mistake its own pause for the
+  // server's.
   const timer = setInterval(() => {
     const isIdle = 'readyForQuery' in client && client.readyForQuery === true;
     silent = isIdle || socket.isPaused() || socket.bytesRead !== bytes ? 0 : silent + 1;

@@ -13,14 +13,23 @@ import { closeWhenIdle } from './idle-timeout.ts';
 import { parseHistory, type Segment, segmentOf, segmentSizeOf } from './segments.ts';
 import { claimTimeline } from './timelines.ts';
 
-/** Name of the receiver and of its slot: the server keeps what the receiver does not have yet, within limits. */
+/**
+ * Name of the WAL receiver and its replication slot. The slot retains WAL that is not stored yet, up to a
+ * limit.
+ */
 export const receiverName = 'lastro_wal';
 
-/** Received and not stored yet: then the server waits. */
+/** Maximum bytes received but not yet stored. Beyond it the stream is paused. */
 const maxWaiting = 64 * 1024 ** 2;
-/** After so many parts of a segment one is stored that has them all, so that a quiet hour leaves no thousands to read. */
+/**
+ * After this many parts of a segment, they are merged into one, so that a quiet hour does not leave thousands
+ * of objects.
+ */
 const partsJoined = 64;
-/** A server ends a connection that says nothing for its `wal_sender_timeout`, which is 60 s. */
+/**
+ * Interval of status updates. The server closes a connection that is silent for `wal_sender_timeout` (60 s by
+ * default).
+ */
 const beatMs = 2_000;
 /** Each status update asks for a reply, so a working connection is never silent for this long. */
 const defaultSilenceMs = 10_000;
@@ -30,7 +39,10 @@ export type ReceiveWal = {
   readonly db: Pick<pg.Pool, 'query'>;
   readonly store: Store;
   readonly signal: AbortSignal;
-  /** Whether the log can be replayed from a base backup. Until then nothing is confirmed: it would be no second copy. */
+  /**
+   * Whether a base backup exists to replay the WAL on. Until then no flush is confirmed, since the WAL alone
+   * is not a second copy.
+   */
   readonly isRestorable: () => boolean;
   /** Called when streaming starts. `stored` returns the position up to which the WAL is stored. */
   readonly onStart?: (start: WalStart, stored: () => bigint) => void;
@@ -40,13 +52,13 @@ export type ReceiveWal = {
   readonly timing?: { readonly idleTimeoutMs?: number; readonly quietMs?: number } | undefined;
 };
 
-/** The database and its archive, the timeline that it works on, and where on it the receiver begins. */
+/** The WAL archive, timeline and position at which the receiver starts. */
 export type WalStart = { readonly archive: WalArchive; readonly timeline: number; readonly from: bigint };
 
 /**
- * Stores the log of a server as it is written, and confirms to the server what is stored: commits that wait for
- * `lastro_wal` are acknowledged only when they are in the store of backups, too. Resolves when `signal` aborts.
- * @throws the connection's or the store's failure; called again it goes on where the archive ends
+ * Streams a server's WAL to the backup store, and confirms each stored position to the server. Commits that
+ * wait for `lastro_wal` are thus acknowledged only once they are in the store. Resolves when `signal` aborts.
+ * @throws the connection's or the store's error; a new call resumes at the end of the archive
  * @throws TimelineConflictError
  */
 export const receiveWal = async (deps: ReceiveWal): Promise<void> => {
@@ -90,7 +102,10 @@ const releaseSlot = async (db: ReceiveWal['db'], pid: number | undefined): Promi
   );
 };
 
-/** Where the archive goes on: at its last segment of this timeline, or at the first one that the server still has. */
+/**
+ * Finds where to resume: at the last stored segment of this timeline, or at the oldest one that the server
+ * retains if that is later.
+ */
 const findStart = async (
   client: pg.Client,
   { db, store, signal, timing, sender }: ReceiveWal,
@@ -109,7 +124,7 @@ const findStart = async (
     // A receiver that followed the previous server itself knows that its stream has ended.
     const quietMs = sender.pid === undefined ? timing?.quietMs : 0;
     await claimTimeline(archive, timeline, { history, began, signal, quietMs });
-    // The timeline has no files from before.
+    // The timeline has no segments before its branch point.
     first.push(parseHistory(history).at(-1)?.at ?? 0n);
   }
   const { segments } = await listWal(archive);
@@ -121,7 +136,10 @@ const findStart = async (
   return { archive, timeline, from: (numbers.at(-1) ?? 0n) * BigInt(segmentBytes) };
 };
 
-/** When lastro first worked on this timeline. Two servers that were restored from one backup differ in it. */
+/**
+ * Returns when Lastro first ran on this timeline, which distinguishes two servers restored from the same
+ * backup.
+ */
 const beginOf = async (db: ReceiveWal['db'], server: string): Promise<Date> => {
   const { rows } = await db.query<{ inicio: Date }>(
     'SELECT inicio FROM epocas WHERE servidor = $1 ORDER BY epoca LIMIT 1',
@@ -131,7 +149,7 @@ const beginOf = async (db: ReceiveWal['db'], server: string): Promise<Date> => {
   throw new Error('waiting for the first start of Lastro on the restored database');
 };
 
-/** Has the server keep its log for the receiver; answers from where on it does. */
+/** Ensures that the replication slot exists, and returns the position from which it retains WAL. */
 const reserveLog = async (client: pg.Client, db: ReceiveWal['db']): Promise<bigint> => {
   const find = async () => {
     const { rows } = await db.query<{ lsn: string | null }>(
@@ -143,13 +161,17 @@ const reserveLog = async (client: pg.Client, db: ReceiveWal['db']): Promise<bigi
   };
   const found = await find();
   if (found?.lsn) return parseLsn(found.lsn);
-  // Given up by the server (`max_slot_wal_keep_size`), so that a receiver that stays away fills no disk.
+  // The server invalidated the slot (`max_slot_wal_keep_size`) to keep an absent receiver from filling its
+  // disk, so recreate it.
   if (found) await client.query(`DROP_REPLICATION_SLOT ${receiverName}`);
   await client.query(`CREATE_REPLICATION_SLOT ${receiverName} PHYSICAL RESERVE_WAL`);
   return parseLsn((await find())?.lsn ?? '');
 };
 
-/** The statement of a stream ends only with it, so its beginning is told by the protocol. */
+/**
+ * Starts replication. The statement returns only when the stream ends, so the start is detected from the
+ * protocol event.
+ */
 const startStream = (
   client: pg.Client,
   wire: Wire,
@@ -167,7 +189,7 @@ const startStream = (
       });
   });
 
-/** Stores what comes, one write after the other: what comes meanwhile goes together in the next. */
+/** Stores received WAL one write at a time. WAL that arrives during a write is batched into the next. */
 const storeReceived = async (
   { archive, timeline, from }: WalStart,
   received: Received,
@@ -198,7 +220,8 @@ const storeReceived = async (
       confirm();
       if (to < size && !joined) continue;
       [parts, joinedTo] = to === size ? [0, 0] : [parts, to];
-      // No commit waits for this. Parts that stay behind go when their segment is whole.
+      // Clean up in the background, so that no commit waits. Leftover parts are removed when their segment is
+      // complete.
       cleaning = cleaning.then(() => removeParts(archive, segment, joined)).catch(() => {});
     }
   } finally {
@@ -208,7 +231,7 @@ const storeReceived = async (
 
 type Received = ReturnType<typeof openReceived>;
 
-/** What has come and is not stored yet, in buffers of a segment each. */
+/** Buffers WAL that was received but not yet stored, in one buffer per segment. */
 const openReceived = () => {
   const segments = new Map<bigint, Buffer>();
   let size = 0;
@@ -246,14 +269,14 @@ const openReceived = () => {
       wake();
     },
     segment,
-    /** Everything before `upTo` is stored. */
+    /** Records that everything before `upTo` is stored, and frees those buffers. */
     keep: (upTo: bigint): void => {
       stored = upTo;
       for (const number of segments.keys()) if (number < segmentOf(upTo, size)) segments.delete(number);
     },
     stored: (): bigint => stored,
     waiting: (): number => Number(position - stored),
-    /** How far the log has come, as soon as that is further than what is stored; undefined: no more is wanted. */
+    /** Waits for unstored WAL and returns the received position, or undefined once the stream is stopped. */
     next: async (): Promise<bigint | undefined> => {
       for (;;) {
         if (failure) throw failure;

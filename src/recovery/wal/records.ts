@@ -60,7 +60,7 @@ export const openWalReader = (cluster: Cluster, stopAt?: bigint) => {
   let open: OpenRecord | undefined;
   let endedIn: string | undefined;
 
-  /** Returns false if the rest of the segment is unused. */
+  /** Reads the records of one page. Returns false if the rest of the segment is unused. */
   const readPage = (page: Buffer, lsn: bigint, headerBytes: number, name: string): boolean => {
     const isContinued = (page.readUInt16LE(2) & continuesRecord) !== 0;
     // After a crash the server abandons a half-written record and starts the next page with a new one.
@@ -89,7 +89,7 @@ export const openWalReader = (cluster: Cluster, stopAt?: bigint) => {
     return true;
   };
 
-  /** @throws DamagedWalError */
+  /** Reads and validates one segment. @throws DamagedWalError */
   const read = (segment: Segment, bytes: Buffer): void => {
     const name = segmentName(segment, cluster.segmentBytes);
     if (endedIn !== undefined)
@@ -120,7 +120,7 @@ const isValid = (record: Buffer, previous: bigint | undefined): boolean => {
   return ~crc === record.readInt32LE(crcOffset);
 };
 
-/** `XLOG_SWITCH` of the resource manager `XLOG`. */
+/** Whether a record is an `XLOG_SWITCH` of the resource manager `XLOG`. */
 const isSegmentSwitch = (record: Buffer): boolean => record[17] === 0 && ((record[16] ?? 0) & 0xf0) === 0x40;
 
 /** Sizes of the optional headers that precede a commit record's data, by their id. */

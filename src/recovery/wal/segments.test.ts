@@ -43,7 +43,7 @@ describe('a replay', () => {
   });
 
   it('changes to the younger timeline where that branched off, whatever the older one wrote after', () => {
-    // Timeline 2 left 1 in segment 3; 3 left 2 in segment 5.
+    // Timeline 2 branched from 1 in segment 3, and timeline 3 from 2 in segment 5.
     const history = parseHistory('1\t0/3000148\tno recovery target specified\n\n2\t0/5000000\tbefore 2026\n');
     const stored = [...segments(1, 1, 2, 3, 4, 5, 6), ...segments(2, 3, 4, 5, 6), ...segments(3, 5, 6)];
     const to = (timeline: number) =>

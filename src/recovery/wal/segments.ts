@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import { parseLsn } from '../../platform/postgres/lsn.ts';
 
-// PostgreSQL's write-ahead log (WAL) is kept in files of one size, 16 MB by default: its segments. Their names, and the
-// history files that say where a timeline branched off, are those of PostgreSQL itself, which reads them in a recovery.
+// PostgreSQL splits its write-ahead log (WAL) into segments of equal size, 16 MB by default. Segments and
+// timeline history files keep PostgreSQL's own names here, since it reads them during recovery.
 
 /** A segment: the timeline, and its number since the beginning of the log. */
 export type Segment = { readonly timeline: number; readonly number: bigint };
@@ -11,13 +11,16 @@ const hex8 = (value: number | bigint): string => value.toString(16).toUpperCase(
 
 const perLogFile = (segmentBytes: number): bigint => 0x1_0000_0000n / BigInt(segmentBytes);
 
-/** `000000020000000100000003`: timeline 2, and the segment's number in two halves. */
+/**
+ * Formats a segment's file name. `000000020000000100000003` is timeline 2, followed by the segment number in
+ * two halves.
+ */
 export const segmentName = ({ timeline, number }: Segment, segmentBytes: number): string => {
   const halves = perLogFile(segmentBytes);
   return `${hex8(timeline)}${hex8(number / halves)}${hex8(number % halves)}`;
 };
 
-/** undefined: no name of a segment. */
+/** Parses a segment's file name. Returns undefined for any other name. */
 export const parseSegmentName = (name: string, segmentBytes: number): Segment | undefined => {
   const [, timeline, high, low] = /^([0-9A-F]{8})([0-9A-F]{8})([0-9A-F]{8})$/.exec(name) ?? [];
   if (timeline === undefined) return undefined;
@@ -25,7 +28,7 @@ export const parseSegmentName = (name: string, segmentBytes: number): Segment | 
   return { timeline: Number.parseInt(timeline, 16), number };
 };
 
-/** Bytes of a server's segments. */
+/** Returns the server's WAL segment size in bytes. */
 export const segmentSizeOf = async (db: Pick<Pool, 'query'>): Promise<number> => {
   const { rows } = await db.query<{ bytes: number }>(
     "SELECT setting::int AS bytes FROM pg_settings WHERE name = 'wal_segment_size'",
@@ -38,7 +41,7 @@ export const segmentOf = (lsn: bigint, segmentBytes: number): bigint => lsn / Bi
 
 export const historyName = (timeline: number): string => `${hex8(timeline)}.history`;
 
-/** Where a timeline left its parent. */
+/** The position at which a timeline branched from its parent. */
 export type Branch = { readonly parent: number; readonly at: bigint };
 
 /** The branches of a history file, oldest first: `1\t0/5000148\tno recovery target specified`. */
@@ -49,16 +52,16 @@ export const parseHistory = (text: string): Branch[] =>
   });
 
 export type Replay = {
-  /** In order, without a hole. */
+  /** The segments to replay, in order and without gaps. */
   readonly segments: readonly Segment[];
   /** The first segment that is missing though later ones are there. */
   readonly missing?: Segment | undefined;
 };
 
 /**
- * The segments that lead from `from` to the end of a timeline: those of its ancestors up to where it branched off, then
- * its own. The segment of a branch is taken from the younger timeline, which has both parts of it, or from the older one
- * where nothing was stored of the younger yet.
+ * Plans the segments from `from` to the end of a timeline: its ancestors' up to each branch point, then its
+ * own. The segment that contains a branch comes from the child timeline, which has both halves, or from the
+ * parent if nothing of the child is stored yet.
  */
 export const planReplay = (
   stored: readonly Segment[],
@@ -75,7 +78,7 @@ export const planReplay = (
   },
 ): Replay => {
   const ids = [...history.map(({ parent }) => parent), timeline];
-  /** The segment in which each timeline begins; the first one has always been there. */
+  /** The first segment of each timeline; the original timeline starts at 0. */
   const begins = [0n, ...history.map(({ at }) => segmentOf(at, segmentBytes))];
   const there = new Set(stored.map(({ timeline: id, number }) => `${id}/${number}`));
   const known = new Set(stored.map(({ timeline: id }) => id));

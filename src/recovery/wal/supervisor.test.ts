@@ -4,7 +4,7 @@ import { openSyncPolicy, type ReceiverState, type Step } from './supervisor.ts';
 const near: ReceiverState = { waits: false, connected: true, behindBytes: 100, stored: '0/100' };
 const gone: ReceiverState = { waits: true, connected: false, behindBytes: null, stored: null };
 
-/** The steps of a decide with a patience of 5 s, one situation a second. */
+/** Runs the policy with a 5 s timeout on one state per second, and returns its decisions. */
 const judged = (situations: readonly ReceiverState[]): Step[] => {
   const decide = openSyncPolicy(5);
   return situations.map((situation, second) => decide(situation, second));

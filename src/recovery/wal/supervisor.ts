@@ -4,32 +4,35 @@ import { type Region, renewLease } from '../region/records.ts';
 import { isWalCopied } from './copy.ts';
 import { receiverName } from './receiver.ts';
 
-/** Of the processes on one database only the one that holds it changes anything. */
+/** Advisory lock key. Only the process that holds the lock changes the server's settings. */
 const supervisorKey = 5_278_000_011;
 
 const pollIntervalMs = 1_000;
-/** A receiver that is further behind catches up first: commits would wait for all of it. */
+/**
+ * Maximum lag at which commits start to wait for the receiver. With more, they would wait for the whole
+ * backlog.
+ */
 const nearBytes = 4 * 1024 ** 2;
 
-/** What the server says of itself and of the receiver of its log. */
+/** The server's view of WAL replication to the receiver. */
 export type ReceiverState = {
-  /** Commits wait for the receiver now. */
+  /** Whether commits currently wait for the receiver. */
   readonly waits: boolean;
-  /** null: there is none, and never was. */
+  /** Whether the receiver is connected; null if there has never been one. */
   readonly connected: boolean | null;
-  /** Written and not stored yet; null: nothing is being sent. */
+  /** Bytes of WAL written but not yet stored; null if the receiver is not streaming. */
   readonly behindBytes: number | null;
-  /** Up to where it is stored. */
+  /** The WAL position that the receiver has confirmed as stored. */
   readonly stored: string | null;
 };
 
-/** What to do about it: have commits wait for the receiver from now on, let them go without it, or neither. */
+/** A policy decision: make commits wait for the receiver, stop waiting, or change nothing. */
 export type Step = 'wait' | 'go on' | undefined;
 
 /**
- * Decides, once a second, whether commits wait for the receiver: from when it has caught up until it has been away, or
- * slow, for `timeoutSeconds`. A slow one is tried again only after a minute, as each try delays the orders of that
- * moment by as many seconds.
+ * Creates the policy, called once a second, that decides whether commits wait for the receiver. They wait
+ * from when it has caught up until it has been disconnected or stalled for `timeoutSeconds`. A stalled
+ * receiver is retried only after a minute, since each attempt delays orders by that timeout.
  */
 export const openSyncPolicy = (timeoutSeconds: number): ((now: ReceiverState, atSeconds: number) => Step) => {
   let wellAt: number | undefined;
@@ -52,14 +55,16 @@ export type SuperviseWal = {
   readonly url: string;
   readonly timeoutSeconds: number;
   readonly notice: (line: string) => void;
-  /** Where other regions stand by to take over: they are told whether they would have every order. */
+  /**
+   * Set if there are standby regions. The region lease then records whether every order has a second copy.
+   */
   readonly region?: Region | undefined;
 };
 
 /**
- * Has commits wait for the receiver of the log (`lastro backup`) while there is one that keeps up, and lets them go
- * without it when it is gone: a backup that is lost must not stop the desk. Every process that works on the database does
- * this, over a connection of its own: all others may be waiting for the receiver.
+ * Makes commits wait for the WAL receiver (`lastro backup`) while it keeps up, and stops waiting when it
+ * fails, so that a lost backup does not stop the desk. Every process runs this on a dedicated connection,
+ * because all others may be blocked on the receiver.
  */
 export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promise<void> } => {
   const { url, notice, timeoutSeconds, region } = deps;
@@ -72,7 +77,7 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
     );
     const now = rows[0];
     if (!now?.mine) {
-      // Who has the lock may change what the lease says.
+      // The lock's holder may change the region lease, so assume that it says `alone`.
       isAlone = true;
       return;
     }
@@ -81,11 +86,12 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
     const step = decide(now, performance.now() / 1_000);
     if (step === undefined) return;
     if (region && step === 'go on') {
-      // Else another region may have taken over: what would be acknowledged here, it would not know.
+      // Record it in the lease first. Otherwise another region could take over without the orders
+      // acknowledged here.
       if (!(await renewLease(region, { alone: true }))) return;
       isAlone = true;
     }
-    // ALTER SYSTEM takes no parameters. It writes no log, so it does not wait for the receiver itself.
+    // ALTER SYSTEM takes no parameters. It writes no WAL, so it does not itself wait for the receiver.
     await db.query(`ALTER SYSTEM SET synchronous_standby_names = '${step === 'wait' ? receiverName : ''}'`);
     await db.query('SELECT pg_reload_conf()');
     notice(
@@ -97,7 +103,8 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
   let looking = Promise.resolve();
   const timer = setInterval(() => {
     looking = looking.then(look).catch((error: unknown) => {
-      // Else the database is away, and asked again.
+      // Only a permission error ends supervision. Other errors, such as an outage, are retried at the next
+      // poll.
       if (codeOf(error) !== '42501') return;
       clearInterval(timer);
       notice(

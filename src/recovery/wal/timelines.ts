@@ -109,7 +109,7 @@ export const listTimelines = ({ histories, ends }: StoredWal): Timeline[] =>
       };
     });
 
-/** One line for people. */
+/** Formats a timeline as one line of output. */
 export const timelineText = ({ timeline, startedAt, lastWrittenAt }: Timeline): string =>
   `timeline ${timeline}: ${startedAt ? `started ${startedAt.toISOString()}, ` : ''}last written ${lastWrittenAt?.toISOString() ?? 'never'}`;
 

@@ -4,15 +4,18 @@
 export type DateOrder = 'dmy' | 'mdy';
 
 export type WrittenDate = {
-  /** `2026-03-05` if the day comes first; undefined if there is no such day. Both are equal if the year comes first. */
+  /**
+   * The ISO date if read day first (`dmy`) or month first (`mdy`), or undefined if that date does not exist.
+   * They are equal if the year comes first.
+   */
   readonly dmy: string | undefined;
   readonly mdy: string | undefined;
   /** Whether day and month are both numbers before the year, so that their order matters. */
   readonly ordered: boolean;
   readonly shortYear: boolean;
-  /** `14:30:00` or `14:30:00.250`. */
+  /** The time of day, such as `14:30:00` or `14:30:00.250`. */
   readonly time?: string;
-  /** `Z` or `-03:00`. */
+  /** The UTC offset, such as `Z` or `-03:00`. */
   readonly zone?: string;
 };
 
@@ -43,7 +46,7 @@ const dateStart = /^\s*(?:\d{1,4}[-/.º ]|\S{3,10} \d\d?,? \d)/;
 const clock =
   /(?:T|,? )(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([AP])M)?(?: ?(Z|UTC|[-+]\d\d(?::?\d\d)?))?$/i;
 const yearFirst = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})$/;
-// With points or dashes the year must be whole: `01.02.03` is an account number.
+// With dots or dashes the year must have four digits, since `01.02.03` is an account number.
 const yearLast = /^(\d{1,2})(?:\/(\d{1,2})\/(\d\d|\d{4})|([-.])(\d{1,2})\4(\d{4}))$/;
 const dayThenName = /^(\d{1,2})º?(?: de |[-/ ])(\p{L}{3,9})\.?(?: de |[-/ ])(\d\d|\d{4})$/u;
 const nameThenDay = /^(\p{L}{3,9})\.? (\d{1,2}),? (\d{4})$/u;

@@ -13,7 +13,10 @@ export type WrittenNumber = {
 
 const maxLength = 80;
 const plainInteger = /^-?(?:0|[1-9]\d*)$/;
-/** The commonest other form: not zero, and not three decimals, which could be thousands. */
+/**
+ * The most common form after integers. It excludes a leading zero and exactly three decimals, which could be
+ * thousands.
+ */
 const plainFraction = /^-?[1-9]\d*\.(?:\d\d?|\d{4,})$/;
 const decorated =
   /^(\()?([-+−])?\s?(R\$\s*)?([-−(])?([\d.,](?:[\d.,\s]*\d)?)(?:[eE]([-+]?\d{1,3}))?\s?(%)?([-)])?$/;
@@ -90,5 +93,5 @@ export const readCents = (text: string, mark?: DecimalMark): bigint | undefined 
 /** Whether a number in an option, a setting or a query string is written like `30.000`, which may mean 30 or 30000. */
 export const mayHaveThousands = (text: string): boolean => /^\s*[-+]?[1-9]\d{0,2}[.,]\d{3}\s*$/.test(text);
 
-/** What to say about such a number. */
+/** The error message for a number that `mayHaveThousands` flags. */
 export const thousandsAdvice = 'expected a number without a thousands separator, such as 30000 or 1.5';
