@@ -69,7 +69,7 @@ beforeAll(async () => {
 afterAll(() => opened.disposeAsync());
 
 it.skipIf(!there)(
-  'finds something for each panel, and can judge each rule',
+  'Prometheus returns data for every dashboard panel and evaluates every rule',
   async () => {
     const { panels } = JSON.parse(await readFile(new URL('monitoring/grafana/desk.json', root), 'utf8')) as {
       panels: { title: string; targets: { expr: string }[] }[];

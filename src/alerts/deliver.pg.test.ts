@@ -36,7 +36,7 @@ const deps = (sendMail: (mail: Mail) => Promise<void>): DeliverDeps => ({
   sendWebhook: async () => {},
 });
 
-it('sends a message once, though its job has twins, and takes no connection while the provider is asked', async () => {
+it('sends a message once despite duplicate jobs, and holds no database connection while calling the provider', async () => {
   await add('alm_1');
   const sent: string[] = [];
   const { pool } = database;
@@ -58,7 +58,7 @@ it('sends a message once, though its job has twins, and takes no connection whil
   expect((await pool.query('SELECT FROM leases')).rowCount).toBe(0);
 });
 
-it('fails where the provider does not take it, keeps why without personal data, and is dead after the last try', async () => {
+it("records a provider's error without personal data, and marks the message dead after the last attempt", async () => {
   await add('alm_2');
   const refusing = deps(async () => Promise.reject(new Error('no mailbox ana@banco.example')));
   const attempt = (attempt: number) => deliverMessage(refusing, { messageId: 'alm_2' }, { attempt });

@@ -44,13 +44,13 @@ afterAll(async () => {
   await rm(disk, { recursive: true });
 });
 
-it('no worker', async () => {
+it('alerts when no worker is running', async () => {
   expect(await watch.notifiedWithinAMinute()).toEqual(['ana [Crítico] Nenhum worker está em execução']);
   await desk.startWorker();
   expect(await watch.notifiedWithinAMinute()).toEqual(['ana [Resolvido] Nenhum worker está em execução']);
 });
 
-it.skipIf(!hasDisk)('a disk that is nearly full', async () => {
+it.skipIf(!hasDisk)('alerts when the disk is nearly full', async () => {
   const file = join(disk, 'full');
   await writeFile(file, Buffer.alloc(30 * 1024 ** 2));
   expect(await watch.notifiedWithinAMinute()).toEqual([
@@ -60,7 +60,7 @@ it.skipIf(!hasDisk)('a disk that is nearly full', async () => {
   expect(await watch.notifiedWithinAMinute()).toEqual([expect.stringContaining('ana [Resolvido]')]);
 });
 
-it('a partner that is away', async () => {
+it('alerts when a partner is unavailable', async () => {
   desk.sandbox.faults.add({ partner: 'powers', kind: 'outage' });
   for (const company of ['joint', 'alone']) await desk.place(orderOf(company));
   await eventually('the breaker to open', async () =>
@@ -72,7 +72,7 @@ it('a partner that is away', async () => {
   expect(await watch.notifiedWithinAMinute()).toEqual(['bia [Resolvido] O parceiro powers não responde']);
 });
 
-it('somebody who tries tokens', async () => {
+it('alerts when an address sends many invalid tokens', async () => {
   const guess = (): Promise<unknown> =>
     desk.call('GET', '/v1/orders', { as: 'eyJhbGciOiJub25lIn0.e30.guess' });
   // Rejected tokens are counted per clock minute, so advance to the start of one.
@@ -84,7 +84,7 @@ it('somebody who tries tokens', async () => {
   expect(await watch.notifiedWithinAMinute(120_000)).toEqual([expect.stringContaining('caio [Resolvido]')]);
 });
 
-it('an audit trail that somebody touched', async () => {
+it('alerts when the audit trail was tampered with', async () => {
   const { db, keys, store, clock } = desk.parts;
   const deps = { db, keys, store: store.store, clock };
   const write = async (change: string): Promise<void> => {
@@ -102,7 +102,7 @@ it('an audit trail that somebody touched', async () => {
   expect(await watch.notifiedWithinAMinute()).toEqual([`caio [Resolvido] ${words}`]);
 });
 
-it('orders that find no quorum', async () => {
+it('alerts when many orders find no quorum', async () => {
   const refused = (): Promise<unknown> => desk.decide(orderOf('no_representatives'));
   // A counter's first sample shows no increase, so create the series first.
   await refused();

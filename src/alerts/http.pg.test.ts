@@ -77,7 +77,7 @@ const add = async (change: Partial<Alert> = {}): Promise<string> => {
   return id;
 };
 
-it('pages what is open, newest first, and keeps the alerts of other areas to themselves', async () => {
+it('paginates open alerts, newest first, and hides the alerts of other areas', async () => {
   const [first, , , rural] = [
     await add(),
     await add({ state: 'pending' }),
@@ -98,7 +98,7 @@ it('pages what is open, newest first, and keeps the alerts of other areas to the
   expect((await call('caio CRD01 orders:read', 'GET', '/v1/alerts')).status).toBe(403);
 });
 
-it('gives an alert to the first who takes it, who can give it back', async () => {
+it('lets only the first user acknowledge an alert, and only that user release it', async () => {
   await database.pool.query(`INSERT INTO usuarios_portal VALUES ('ana', 'Ana Moreira', now())`);
   const id = await add();
   const path = `/v1/alerts/${id}/acknowledge`;
@@ -124,7 +124,7 @@ it('gives an alert to the first who takes it, who can give it back', async () =>
   ]);
 });
 
-it('silences what matches until its end, and refuses a silence of everything', async () => {
+it('silences matching alerts until the silence ends, and rejects an empty match', async () => {
   const [one, other] = [
     await add({ labels: { partner: 'people' } }),
     await add({ labels: { partner: 'powers' } }),
@@ -141,7 +141,7 @@ it('silences what matches until its end, and refuses a silence of everything', a
   expect((await call(ana, 'POST', '/v1/silences', { ...silence, match: {} })).status).toBe(422);
 });
 
-it('shows partners as all processes together know them, queues, and what is missing of sources', async () => {
+it('reports partner states across all processes, queues, and gaps in sources', async () => {
   const at = (secondsAgo: number): number => now.getTime() - secondsAgo * 1_000;
   const told = (partner: string, name: string, value: number, labels: object = {}) => ({
     labels: { ...labels, partner, __name__: name },
@@ -194,7 +194,7 @@ it('shows partners as all processes together know them, queues, and what is miss
   expect((await call(ana, 'POST', '/v1/queues/nothing/redrive')).status).toBe(404);
 });
 
-it("takes over an Alertmanager's alerts, once, with their end", async () => {
+it("ingests an Alertmanager's alerts without duplicates, and resolves them", async () => {
   const told = (status: string, labels: object = {}) => ({
     version: '4',
     groupKey: '{}',

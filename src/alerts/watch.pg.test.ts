@@ -104,7 +104,7 @@ const rounds = async (count: number, ...processes: Watch[]): Promise<void> => {
 
 const subjects = (): string[] => sink.list().map(({ subject }) => subject);
 
-it('tells once that something is wrong, and once that it is over', async () => {
+it('notifies once when an alert fires and once when it is resolved', async () => {
   const worker = startProcess('worker');
   worker.running.set({ part: 'worker' }, 1);
   worker.breaker.set({ partner: 'people' }, 2);
@@ -125,7 +125,7 @@ it('tells once that something is wrong, and once that it is over', async () => {
   await worker.end();
 });
 
-it('goes on in another process when the one that evaluates dies, which is an alert itself', async () => {
+it('fails over when the evaluating process dies, and alerts on its death', async () => {
   const [worker, api] = [startProcess('worker'), startProcess('api')];
   worker.running.set({ part: 'worker' }, 1);
   api.breaker.set({ partner: 'people' }, 2);
@@ -140,7 +140,7 @@ it('goes on in another process when the one that evaluates dies, which is an ale
   await Promise.all([worker.end(), api.end()]);
 });
 
-it('tells that the database is away while it is, and does not tell it again afterwards', async () => {
+it('notifies during a database outage, and does not repeat the notification afterwards', async () => {
   const proxy: TcpProxy = await startTcpProxy(database.url);
   const worker = startProcess('worker', proxy.url);
   worker.running.set({ part: 'worker' }, 1);
@@ -162,7 +162,7 @@ it('tells that the database is away while it is, and does not tell it again afte
   await proxy.close();
 });
 
-it('tells itself what the database did not take any more', async () => {
+it('sends a notification directly if the database fails while it is being saved', async () => {
   const proxy: TcpProxy = await startTcpProxy(database.url);
   const worker = startProcess('worker', proxy.url, { jobs: { enqueue: async () => proxy.stop() } });
   worker.running.set({ part: 'worker' }, 1);
@@ -181,7 +181,7 @@ it('tells itself what the database did not take any more', async () => {
   await proxy.close();
 });
 
-it('goes on looking, and telling the others that it is there, while a mail server gives no answer', async () => {
+it('keeps evaluating and storing metrics while the mail server hangs', async () => {
   const answered = Promise.withResolvers<void>();
   const worker = startProcess('worker', database.url, { sendMail: () => answered.promise });
   const waiting: Promise<void>[] = [];
@@ -197,7 +197,7 @@ it('goes on looking, and telling the others that it is there, while a mail serve
   await worker.end();
 });
 
-it('tells people while the firewall gives no answer', async () => {
+it('sends notifications while the firewall hangs', async () => {
   const worker = startProcess('worker', database.url, { firewall: () => new Promise(() => {}) });
   await rounds(2, worker);
   expect(subjects()).toEqual(['[Crítico] WorkerGone']);
@@ -205,7 +205,7 @@ it('tells people while the firewall gives no answer', async () => {
   await worker.end();
 });
 
-it('tells at once that a partner is gone, whatever a round is waiting for', async () => {
+it('stores a partner outage immediately, even while an evaluation waits for a delivery', async () => {
   const [asked, answered] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const sendMail = (): Promise<void> => {
     asked.resolve();
@@ -226,7 +226,7 @@ it('tells at once that a partner is gone, whatever a round is waiting for', asyn
   await worker.end();
 });
 
-it('leaves the lease to others where it is closed while it looks', async () => {
+it('releases the lease if it is closed during an evaluation', async () => {
   const worker = startProcess('worker');
   await rounds(1, worker);
   const looked = worker.look();
@@ -237,7 +237,7 @@ it('leaves the lease to others where it is closed while it looks', async () => {
   await worker.end();
 });
 
-it('keeps all readings of ten minutes, and of the time before one in five minutes', async () => {
+it('keeps all readings of the last ten minutes, and one per five minutes before that', async () => {
   const end = now;
   await database.pool.query(
     `INSERT INTO metric_readings (instance, read_at, samples)

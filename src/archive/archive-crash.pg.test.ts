@@ -1,8 +1,8 @@
 import { describe, it } from 'vitest';
 import { crashSeed } from '../../test/crash/archive-crash.ts';
 
-describe('killed at any named point, with failing calls and orders that change meanwhile', () => {
+describe('an archive run under crashes, failing calls and concurrent updates', () => {
   // archive.crash.test.ts runs a thousand seeds and real SIGKILLs.
-  it('is never in neither place, never twice, never without a receipt, never when changed', () =>
+  it('never loses or duplicates an order, and never deletes one that changed or has no receipt', () =>
     crashSeed(4));
 });

@@ -19,8 +19,8 @@ afterAll(async () => {
   await database.drop();
 });
 
-describe('a run', () => {
-  it('moves what is due into the lake, item by item, and leaves the rest', async () => {
+describe('an archive run', () => {
+  it('moves due orders into the lake unchanged, and leaves the others in DynamoDB', async () => {
     const due = Array.from({ length: 40 }, (_, at) =>
       order(`o${at}`, {
         area_id: { S: `A${at % 2}` },
@@ -51,13 +51,13 @@ describe('a run', () => {
     expect(intervals).toEqual([{ state: 'done' }]);
   });
 
-  it('finds nothing to do the second time', async () => {
+  it('archives nothing on a second run', async () => {
     const { counts } = await archive.run();
     expect(counts).toMatchObject({ read: 3, archived: 0, batches: 0, removed: 0 });
     expect(await archive.rows()).toHaveLength(40);
   });
 
-  it('leaves no hole where a month between others has nothing to archive, and archives what comes there later', async () => {
+  it('leaves no ledger hole for an empty month, and archives orders that appear in it later', async () => {
     for (const month of ['01', '04'])
       table.set(
         order(`m${month}`, { area_id: { S: 'B0' }, data_criacao: { S: `2024-${month}-06T07:08:09.010Z` } }),
@@ -68,7 +68,7 @@ describe('a run', () => {
     expect((await archive.run()).counts).toMatchObject({ archived: 1, removed: 1 });
   });
 
-  it('removes nothing while the log that knows of it has no second copy, and all of it later', async () => {
+  it('defers deletion until the write-ahead log has been copied', async () => {
     table.set(order('waits'));
     const notices: string[] = [];
     const report = { notice: (message: string) => notices.push(message) };

@@ -42,7 +42,7 @@ afterAll(async () => {
 });
 
 describe('an archive in S3', () => {
-  it('is read back, proven and published there, also where S3 fails and loses answers', async () => {
+  it('verifies and publishes batches in S3 despite errors and lost responses', async () => {
     failing = 1;
     const { counts } = await archive.run();
     failing = 0;
@@ -59,7 +59,7 @@ describe('an archive in S3', () => {
     expect(published).toHaveLength(1);
   });
 
-  it('leaves no copy of an order on this machine', async () => {
+  it('leaves no staged orders on the local disk', async () => {
     const { pool, lake, stagingFolder } = archive.deps;
     await compactArchive({ pool, lake, stagingFolder, table: 'ordens' }, { which: 'all' });
     expect(await readdir(stagingFolder)).toEqual([]);

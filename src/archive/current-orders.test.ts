@@ -28,7 +28,7 @@ const read = async (filter: Parameters<typeof reader.read>[0]) => {
 };
 
 describe('current orders', () => {
-  it('are all of the table, each once, or those of some areas', async () => {
+  it('reads every order once, optionally filtered by area', async () => {
     const all = await read({ areas: 'all' });
     expect(new Set(all.map(({ ordem_id: id }) => id)).size).toBe(30);
     expect(all).toHaveLength(30);
@@ -36,7 +36,7 @@ describe('current orders', () => {
     expect(await read({ areas: [] })).toEqual([]);
   });
 
-  it('come one by its id, in the columns and with the hash of the archive', async () => {
+  it("reads one order by id, with the archive's columns and hash", async () => {
     const [found, ...others] = await read({ areas: 'all', orderId: 'ord_7' });
     expect(others).toEqual([]);
     expect(found).toMatchObject({ ordem_id: 'ord_7', area_id: 'ARE02' });

@@ -36,8 +36,8 @@ const meddling = (before: (id: string) => void): OrdersTable => ({
 const without = (item: Item, name: string): Item =>
   Object.fromEntries(Object.entries(item).filter(([key]) => key !== name));
 
-describe('an order that', () => {
-  it('others change, delete or make anew while it is archived stays as it then is, and is archived again', async () => {
+describe('archiving of unusual orders', () => {
+  it('keeps orders that are changed or recreated during a run and archives them again, and tolerates deleted ones', async () => {
     const old = (id: string): Item => without(order(id), 'versao');
     /** The state of each order just before the archive deletes it; null means already deleted. */
     const meanwhile: Record<string, Item | null> = {
@@ -75,7 +75,7 @@ describe('an order that', () => {
     expect(table.items.size).toBe(0);
   });
 
-  it('has anything at all in it comes back from the lake as it was; one that cannot be put there or be proven stays', async () => {
+  it('round-trips unusual content through the lake, and keeps invalid or unprovable orders in DynamoDB', async () => {
     const trip =
       '{"__proto__":{"S":"x"},"constructor":{"N":"1"},"":{"S":""},"$map":{"M":{"$binary":{"S":"x"}}},"_atributos":{"S":"mine"}}';
     const ours = { M: { _atributos: { M: { versao: { N: '9' } } } } };
@@ -112,8 +112,8 @@ describe('an order that', () => {
   });
 });
 
-describe('a run', () => {
-  it('is refused while another holds the table; one that lost its lease commits, proves and removes nothing more', async () => {
+describe('an archive run', () => {
+  it('refuses a concurrent run, and stops a run that has lost its lease', async () => {
     for (let at = 0; at < 6; at++) table.set(order(`o${at}`));
     let refused: unknown;
     let other: number | undefined;
@@ -132,7 +132,7 @@ describe('a run', () => {
     expect(table.items.size).toBe(0);
   });
 
-  it('on a machine whose clock has jumped is refused; a step back between two steps does no harm', async () => {
+  it('refuses to run with a badly skewed clock, but tolerates small backward steps', async () => {
     const ahead = (): Date => new Date(Date.now() + 365 * 86_400_000);
     table.set(order('o1', { data_atualizacao: { S: new Date().toISOString() } }));
     await expect(archive.run({ clock: ahead })).rejects.toThrow(/clock differs from the database's by \d+ s/);
@@ -153,7 +153,7 @@ describe('a run', () => {
     expect(await archive.rows()).toHaveLength(1);
   });
 
-  it('that reads back something else takes it out of the table again, removes nothing, and tells the orders', async () => {
+  it('rolls back a batch that fails verification, deletes none of its orders, and names the mismatches', async () => {
     for (let at = 0; at < 4; at++) table.set(order(`o${at}`));
     table.set(order('other', { area_id: { S: 'B' } }));
     const spoil = async (): Promise<void> => {
@@ -172,7 +172,7 @@ describe('a run', () => {
     expect((await archive.run()).counts).toMatchObject({ archived: 4, removed: 4 });
   });
 
-  it('does not remove an order whose receipt or published root no longer holds', async () => {
+  it('does not delete an order whose receipt or published root is corrupt', async () => {
     const spoilt = {
       salt: /salt: the Merkle leaf does not match the order/,
       leaf: /receipts do not match the signed root/,
@@ -200,7 +200,7 @@ describe('a run', () => {
     expect([...table.items.keys()]).toEqual(Object.keys(spoilt));
   });
 
-  it('cuts a window into batches by orders and bytes, and a scan into chunks that a later run goes on from', async () => {
+  it('splits windows into batches, and scans into chunks that a later run resumes from', async () => {
     const small = memoryOrders(
       Array.from({ length: 16 }, (_, at) => order(`o${at}`)),
       { pageSize: 1 },

@@ -42,7 +42,7 @@ it('erases a person from a file in which an order has no participants', async ()
   expect(await archive.rows()).toMatchObject([{ ordem_id: 'sem', cliente_participante_id: null }]);
 });
 
-it('erases nobody while a batch of another table is not proven: its proof would fail', async () => {
+it('refuses an erasure while another table has an unverified batch', async () => {
   table.set(order('dela', { cliente_requisitante_id: { S: 'maria' } }));
   const killed = (point: string) => {
     if (point === 'after-commit') throw new Error('killed');
@@ -56,7 +56,7 @@ it('erases nobody while a batch of another table is not proven: its proof would 
   await expect(erased).rejects.toThrow('run `lastro archive run --table outra`, then repeat the erasure');
 });
 
-it('counts orders that the index lacks, and names them when the whole table is read', async () => {
+it('counts orders missing from the index, and names them in a full scan', async () => {
   const indexed = memoryOrders(
     [order('o1'), without(order('sem-area'), 'area_id'), without(order('sem-data'), 'data_criacao')],
     { index: true },
@@ -74,7 +74,7 @@ it('counts orders that the index lacks, and names them when the whole table is r
   expect(notices.join()).toMatch(/sem-area was skipped: expected text in area_id/);
 });
 
-it.each([true, false])('counts and names statuses that nobody knows (index: %s)', async (index) => {
+it.each([true, false])('counts and reports unknown statuses (index: %s)', async (index) => {
   const orders = memoryOrders(
     [order('o1', { status_ordem: { S: 'ASSINADA' } }), order('o2', { status_ordem: { S: 'pendente' } })],
     { index },
@@ -93,7 +93,7 @@ it.each([true, false])('counts and names statuses that nobody knows (index: %s)'
   expect(plan).toMatchObject({ total: { unknown: 1 }, unknownStatuses: { ASSINADA: 1 } });
 });
 
-it('archives and restores on in a table that was restored under another name', async () => {
+it('continues archiving and restoring in a table that was restored under another name', async () => {
   for (const id of ['o1', 'o2', 'o3']) table.set(order(id));
   const copy = memoryOrders([...table.items.values()]);
   // In the old table, one order is deleted and two still await deletion.
@@ -108,7 +108,7 @@ it('archives and restores on in a table that was restored under another name', a
   );
 });
 
-it('leaves a batch to the run that is at work on the table it came from', async () => {
+it('does not take over a batch while a run holds its original table', async () => {
   table.set(order('o1'));
   const copy = memoryOrders([order('o1')]);
   let beside: Counts | undefined;
@@ -126,7 +126,7 @@ it('leaves a batch to the run that is at work on the table it came from', async 
   });
 });
 
-it('puts back what others deleted after it was archived, and knows that it is archived', async () => {
+it('tracks and can restore an order that someone else deleted after it was archived', async () => {
   table.set(order('o1'));
   await archive.run({ removeDelayMs: 3_600_000 });
   table.items.clear();

@@ -26,7 +26,7 @@ afterAll(async () => {
   await standIn.close();
 });
 
-describe('the schedule', () => {
+describe('the archive schedule', () => {
   const scheduled = async (config: Partial<Desk['parts']['config']>) => {
     const { jobs, db, log } = desk.parts;
     const runLastro = async () => ({ code: 0, stdout: '', stderr: '' });
@@ -34,7 +34,7 @@ describe('the schedule', () => {
     return scheduledRuns(jobs, archiveRun);
   };
 
-  it('is the one that the settings name, also after they changed', async () => {
+  it('schedules runs according to the settings, and follows changes to them', async () => {
     const daily = { cron: '0 3 * * *', input: { table: 'ordens' } };
     expect(await scheduled({ ARCHIVE_SCHEDULE: 'daily' })).toEqual([daily]);
     expect(await scheduled({ ARCHIVE_SCHEDULE: 'weekly', LASTRO_ORDERS_TABLE: 'outra' })).toEqual([
@@ -52,7 +52,7 @@ describe('a scheduled run', () => {
       env: env(),
     });
 
-  it('archives, joins small files, and is recorded with what starts it again', async () => {
+  it('archives due orders, and records the run with its input for retries', async () => {
     const { stdout } = await run('ordens');
     expect(JSON.parse(stdout)).toMatchObject({ archived: 2, removed: 2 });
     expect(await listRuns(desk.db, { kinds: ['archive'] })).toMatchObject([
@@ -60,7 +60,7 @@ describe('a scheduled run', () => {
     ]);
   });
 
-  it('ends with an error that names the windows that stay holes', async () => {
+  it('fails with an error that names the remaining ledger holes', async () => {
     await transaction(desk.db, (tx) =>
       plan(tx, {
         pipeline: 'archive',
@@ -76,7 +76,7 @@ describe('a scheduled run', () => {
     );
   });
 
-  it('that fails keeps its record', async () => {
+  it('keeps the record of a failed run', async () => {
     await expect(run('absent')).rejects.toThrow(/table absent .* does not exist/);
     expect(await listRuns(desk.db, { subject: 'absent' })).toMatchObject([
       { state: 'failed', error: expect.stringContaining('DynamoDB table absent'), counts: { read: 0 } },
@@ -85,7 +85,7 @@ describe('a scheduled run', () => {
 });
 
 describe('GET of an order that was archived', () => {
-  it('answers 410 with the way to a report', async () => {
+  it('responds with 410 and points to reports for an archived order', async () => {
     const answer = await desk.call<{ type: string; detail: string }>('GET', '/v1/orders/ord_antiga');
     expect(answer.status).toBe(410);
     expect(answer.body.type).toBe('/problems/order-archived');
@@ -93,7 +93,7 @@ describe('GET of an order that was archived', () => {
     expect(answer.headers.get('content-type')).toMatch(/problem\+json/);
   });
 
-  it('answers 404 to whoever may not see its area, and for an order that never was', async () => {
+  it('responds with 404 for an archived order in another area, and for an unknown order', async () => {
     expect((await desk.call('GET', '/v1/orders/ord_de_outra')).status).toBe(404);
     expect((await desk.call('GET', '/v1/orders/ord_nunca')).status).toBe(404);
   });

@@ -42,11 +42,11 @@ const old = baseWith([plan], quotas);
 const ask = (current: ConsorcioDatabase, most = 100) =>
   compareDatabases(old, current, { quotas: most, today: '2026-12-18' });
 
-it('finds nothing between equal bases, and asks for no more quotas than it is told to', async () => {
+it('finds no differences between equal databases, and respects the limit on quotas', async () => {
   expect(await ask(baseWith([plan], quotas), 3)).toEqual({ simulations: 1, quotas: 3, differences: [] });
 });
 
-it('finds a cent, a plan that is missing and one that is new, and a quota without its holder', async () => {
+it('detects a one-cent difference, a missing plan, a new plan and a missing quota', async () => {
   const dearer = { ...plan, credito: plan.credito + 1n };
   const questions = async (current: ConsorcioDatabase) =>
     (await ask(current)).differences.map(({ question, ...answer }) => [question, !!answer.old, !!answer.new]);

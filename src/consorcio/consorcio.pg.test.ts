@@ -68,7 +68,7 @@ const simulate = async (body: object) => {
   return { status: answer.statusCode, body: answer.json() };
 };
 
-it('is there once it was moved, or where it has an address', async () => {
+it('detects a consórcio database that was migrated or has a configured URL', async () => {
   expect(await hasDatabase(database.pool, undefined)).toBe(true);
   const other = await testDatabase();
   expect(await hasDatabase(other.pool, undefined)).toBe(false);
@@ -77,7 +77,7 @@ it('is there once it was moved, or where it has an address', async () => {
 });
 
 describe('plans', () => {
-  it('are those of a segment that buy a credit, the smallest first', async () => {
+  it("lists a segment's plans that cover a credit, smallest first", async () => {
     const { body } = await get('planos?segmento=VEICULO%20LEVE&credito=30000&prazo=60&limit=2');
     expect(body.items).toMatchObject([
       { grupo: 'A00060', credito: '30000.00', parcela: '585.00', prazo: 60, vagas: 108, indice: 'IPCA' },
@@ -87,7 +87,7 @@ describe('plans', () => {
 });
 
 describe('a simulation', () => {
-  it('of a credit is that of the public example', async () => {
+  it('reproduces the published example for a given credit', async () => {
     const { status, body } = await simulate({
       segmento: 'Veículo leve',
       credito: '30000.00',
@@ -106,12 +106,12 @@ describe('a simulation', () => {
     ]);
   });
 
-  it('of an instalment buys the most that it can', async () => {
+  it('picks the largest credit that a given instalment affords', async () => {
     const { body } = await simulate({ segmento: 'motocicleta', parcela: '561.60', prazo: 50 });
     expect(body).toMatchObject({ grupo: 'M00050', credito: '24000.00', parcela: { total: '561.60' } });
   });
 
-  it("goes on with the group's index as it was, where nothing else is assumed", async () => {
+  it("projects the group's past index change by default", async () => {
     const { body } = await simulate({ grupo: 'A00060', credito: '30000' });
     expect(body.reajuste).toMatchObject({ indice: 'IPCA', anual: expect.stringMatching(/^[1-9]\.\d{4}$/) });
     expect(body.reajuste.parcelas).toHaveLength(4);
@@ -123,18 +123,18 @@ describe('a simulation', () => {
     [{ credito: 30_000 }, '/credito'],
     [{ credito: '30000', lance: { embutido: '60', recursosProprios: '60' } }, '/lance'],
     [{ credito: '30000', grupo: 'A00060', lance: { embutido: '10', mes: 60 } }, '/lance/mes'],
-  ])('refuses %j', async (body, pointer) => {
+  ])('rejects the invalid request %j', async (body, pointer) => {
     const answer = await simulate(body);
     expect([answer.status, answer.body.violations?.[0].pointer]).toEqual([422, pointer]);
   });
 
-  it('says where nothing is sold that fits', async () => {
+  it('responds with 404 if no plan matches', async () => {
     expect((await simulate({ segmento: 'Barco', credito: '1' })).status).toBe(404);
   });
 });
 
 describe('a quota', () => {
-  it('shows what is paid and owed; both make the whole, and its holder is masked', async () => {
+  it('shows paid and owed shares that add up to the total, and masks the holder', async () => {
     const { body } = await get('cotas/I00200/2');
     const { pago, devido } = body;
     expect(pago.parcelas + devido.parcelas).toBe(200);
@@ -144,7 +144,7 @@ describe('a quota', () => {
     expect(body.consorciado.nome).toMatch(/^\p{L}+( \p{L}\.)+$/u);
   });
 
-  it('is nobody else’s to see for a client of the bank', async () => {
+  it('shows a bank client only their own quotas', async () => {
     expect((await get('cotas/A00060/2', ' 12ABC34501DE35')).body.consorciado.nome).toBe('Açúcar & Cia 😀');
     expect((await get('cotas/A00060/1', ' 12ABC34501DE35')).status).toBe(404);
     expect((await get('cotas/A00060/999')).status).toBe(404);
@@ -158,8 +158,8 @@ const atTerminal = async (...args: string[]): Promise<string> => {
   return stdout;
 };
 
-describe('at a terminal', () => {
-  it('one simulates what a client asks, and compares two bases', async () => {
+describe('the consorcio commands', () => {
+  it('simulates a plan and compares two databases', async () => {
     const args = ['--segmento', 'veiculo leve', '--credito', '30000', '--lance', '10', '--embutido', '20'];
     const said = await atTerminal('simulate', ...args);
     expect(said).toMatch(
@@ -176,14 +176,14 @@ describe('at a terminal', () => {
     [['simulate', '--segmento', 'barco', '--credito', '1'], 1, /No group currently offers/],
     [['quota', 'A00060', '999'], 1, /Quota 999 of group A00060 has no holder/],
     [['compare', '--quotas', 'all'], 2, /--quotas: .* found all/],
-  ])('is told what is wrong with %j', async (args, exitCode, message) => {
+  ])('explains the error in the arguments %j', async (args, exitCode, message) => {
     const wrong = { exitCode, message: expect.stringMatching(message) };
     await expect(atTerminal(...args)).rejects.toMatchObject(wrong);
   });
 });
 
-describe('a base', () => {
-  it('that was never moved is told as such, and never reads as an answer', async () => {
+describe('a missing consórcio database', () => {
+  it('reports an unmigrated database as unavailable instead of returning empty results', async () => {
     const empty = await testDatabase();
     const other = openDatabase(empty.url);
     const there = await openApp(other);

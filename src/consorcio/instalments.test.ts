@@ -15,7 +15,7 @@ const plan = { prazo: 60, taxaAdministracao: 150_000n, fundoReserva: 20_000n } a
 const uninsured = { seguroMensal: 0n, seguroSobre: 'saldo' } as const;
 
 describe('instalments', () => {
-  it('add up, part by part, to their share of one price to the cent', () => {
+  it('at a constant price, each component adds up to its share to the cent', () => {
     fc.assert(
       fc.property(terms, price, (contract, credit) => {
         const all = [...instalmentsOf(newDebt(contract), contract, () => credit)];
@@ -31,7 +31,7 @@ describe('instalments', () => {
     );
   });
 
-  it('pay the whole debt, and no part is negative, however the price moves', () => {
+  it('instalments pay off the whole debt with no negative component, however the price changes', () => {
     const prices = fc.array(fc.bigInt(100_000n, 10n ** 9n), { minLength: 20, maxLength: 20 });
     fc.assert(
       fc.property(terms, prices, (contract, yearly) => {
@@ -51,20 +51,20 @@ describe('instalments', () => {
     );
   });
 
-  it('are equal to the cent until the last, which takes the rounding', () => {
+  it('instalments are equal except for the last, which absorbs the rounding', () => {
     // 50,000.00 in 60 months at 15 %: 833.33 + 125.00, and 20 cents are left over.
     const all = [...instalmentsOf(newDebt({ ...plan, fundoReserva: 0n }), uninsured, () => 5_000_000n)];
     expect(new Set(all.slice(0, -1).map(({ total }) => total))).toEqual(new Set([95_833n]));
     expect(all.at(-1)?.total).toBe(95_853n);
   });
 
-  it('move with the price: what was paid counts as it weighed on its day', () => {
+  it('instalments follow the price, and past payments keep their share of it', () => {
     const debt = newDebt({ prazo: 24, taxaAdministracao: 0n, fundoReserva: 0n });
     const all = [...instalmentsOf(debt, uninsured, (month) => (month <= 12 ? 2_400_000n : 4_800_000n))];
     expect([all[11]?.total, all[12]?.total, all[23]?.total]).toEqual([100_000n, 200_000n, 200_000n]);
   });
 
-  it('carry the insurance of what is still owed, or of the credit', () => {
+  it('charges insurance on the outstanding balance or on the credit', () => {
     const insured = (seguroSobre: Terms['seguroSobre']) =>
       [...instalmentsOf(newDebt(plan), { seguroMensal: 38_500n, seguroSobre }, () => 3_000_000n)].map(
         ({ seguro }) => seguro,
@@ -82,7 +82,7 @@ describe('a bid', () => {
   const debt = newDebt(plan);
   const paid = [...instalmentsOf(debt, uninsured, () => 6_000_000n)].slice(0, 1);
 
-  it('pays the last instalments: 30 % are 15 of 1.95 %, and a piece', () => {
+  it('a bid can pay off the last instalments: 30 % covers 15 of 1.95 % and part of another', () => {
     const after = afterBid(debt, { paid, bid: 1_800_000n, price: 6_000_000n, pays: 'last' });
     const left = after ? [...instalmentsOf(after, uninsured, () => 6_000_000n)] : [];
     // 1,170.00 each; 70,200.00 − 1,170.00 − 18,000.00 = 51,030.00 are left.
@@ -90,14 +90,14 @@ describe('a bid', () => {
     expect(left.reduce((sum, { total }) => sum + total, 0n)).toBe(5_103_000n);
   });
 
-  it('or a piece of each', () => {
+  it('a bid can reduce every remaining instalment', () => {
     const after = afterBid(debt, { paid, bid: 1_800_000n, price: 6_000_000n, pays: 'each' });
     const left = after ? [...instalmentsOf(after, uninsured, () => 6_000_000n)] : [];
     expect([left.length, left[0]?.total]).toEqual([59, 86_491n]);
     expect(left.reduce((sum, { total }) => sum + total, 0n)).toBe(5_103_000n);
   });
 
-  it('leaves the rest of the debt to the cent, whichever it pays, or nothing', () => {
+  it('a bid reduces the debt by its amount to within a cent, in either mode', () => {
     const pays = fc.constantFrom('last', 'each');
     const bidOf = fc.bigInt(1n, 1_000_000n);
     fc.assert(

@@ -27,15 +27,15 @@ const plans = [
 const groups = (wish: Parameters<typeof plansFor>[1]) => plansFor(plans, wish).map(({ plan }) => plan.grupo);
 
 describe('plans', () => {
-  it('for a credit buy it, the smallest and cheapest a month first', () => {
+  it('lists plans that cover a credit, by smallest credit and then lowest instalment', () => {
     expect(groups({ segmento: 'IMOVEL', credito: 25_000_000n })).toEqual(['I2', 'I3', 'I4']);
   });
-  it('for an instalment cost no more, the largest credit first', () => {
+  it('lists plans within an instalment budget, largest credit first', () => {
     // 300,000.00 × 120 % / 200 = 1,800.00
     expect(groups({ segmento: 'imóvel', parcela: 180_000n })).toEqual(['I2', 'I1']);
     expect(groups({ segmento: 'imóvel', parcela: 100n })).toEqual([]);
   });
-  it('end within the months that one names', () => {
+  it('lists only plans that end within the maximum term', () => {
     expect(groups({ prazo: 150 })).toEqual(['I3']);
   });
 });
@@ -47,7 +47,7 @@ describe('the yearly change of an index', () => {
       mes: `20${20 + Math.floor(at / 12)}-${String((at % 12) + 1).padStart(2, '0')}`,
       variacao: at < count - 12 ? 900_000n : 10_000n,
     }));
-  it('is that of the last twelve months, each upon the other', () => {
+  it('compounds the last twelve monthly changes', () => {
     expect(yearlyChange(months(30), 'IPCA')).toBe(126_825n); // 1.01 ^ 12 = 1.126825…
     expect(yearlyChange(months(11), 'IPCA')).toBe(0n);
     expect(yearlyChange(months(30), 'INCC')).toBe(0n);

@@ -23,22 +23,25 @@ it.each([
   [2_400_000n, 50, 150_000n, 20_000n, ['480.00', '72.00', '9.60', '561.60'], '561.60', '28080.00'],
   [6_000_000n, 60, 150_000n, 20_000n, ['1000.00', '150.00', '20.00', '1170.00'], '1170.00', '70200.00'],
   [5_000_000n, 60, 150_000n, 0n, ['833.33', '125.00', '0.00', '958.33'], '958.53', '57500.00'],
-])('%s cents in %i months', (credit, months, fee, reserve, [common, admin, fund, total], last, paid) => {
-  expect(simulate(plan(credit, months, fee, reserve), { anual: 0n })).toMatchObject({
-    parcela: { fundoComum: common, taxaAdministracao: admin, fundoReserva: fund, seguro: '0.00', total },
-    ultimaParcela: { total: last },
-    totalPago: paid,
-  });
-});
+])(
+  'reproduces the published example of %s cents over %i months',
+  (credit, months, fee, reserve, [common, admin, fund, total], last, paid) => {
+    expect(simulate(plan(credit, months, fee, reserve), { anual: 0n })).toMatchObject({
+      parcela: { fundoComum: common, taxaAdministracao: admin, fundoReserva: fund, seguro: '0.00', total },
+      ultimaParcela: { total: last },
+      totalPago: paid,
+    });
+  },
+);
 
 describe('a simulation', () => {
   const car = plan(3_000_000n, 60, 150_000n, 20_000n);
 
-  it('says what it costs beside the credit', () => {
+  it('reports the total cost as a percentage of the credit', () => {
     expect(simulate(car, { anual: 0n }).custoPercentual).toBe('17.0000');
   });
 
-  it('shows what the index makes of the instalments, once a year', () => {
+  it('projects the yearly index adjustment of the instalments', () => {
     const { reajuste } = simulate(car, { anual: 50_000n });
     expect(reajuste.parcelas.map(({ mes, credito, parcela }) => [mes, credito, parcela])).toEqual([
       [13, '31500.00', '614.25'],
@@ -53,7 +56,7 @@ describe('a simulation', () => {
     expect(reajuste.parcelas.map(({ mes }) => mes)).toEqual([8, 20, 32, 44]);
   });
 
-  it('splits a bid into own money and what the credit pays', () => {
+  it('splits a bid into own funds and the part deducted from the credit', () => {
     const lance = { recursosProprios: 100_000n, embutido: 200_000n, mes: 1 };
     expect(simulate(car, { anual: 0n, lance }).lance).toEqual({
       mes: 1,
@@ -76,7 +79,7 @@ describe('a simulation', () => {
     });
   });
 
-  it('takes no more than is owed', () => {
+  it('caps a bid at the outstanding balance', () => {
     const lance = { recursosProprios: 900_000n, embutido: 100_000n, mes: 58 };
     expect(simulate(car, { anual: 0n, lance }).lance).toMatchObject({
       valor: '1170.00',

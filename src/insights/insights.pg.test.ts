@@ -18,7 +18,7 @@ const ask = async (path: string, as?: string): Promise<Figures> =>
   (await desk.call<Figures>('GET', `/v1/insights/${path}`, as === undefined ? {} : { as })).body;
 
 describe('figures of the desk', () => {
-  it('say what became of the orders, to their own area', async () => {
+  it("reports order outcomes, visible only to the orders' own area", async () => {
     const decided = await desk.decide(orderOf('joint'));
     const refused = await desk.decide(orderOf('all_reserved'));
     expect([decided.status, refused.status]).toEqual(['completed', 'failed']);
@@ -35,7 +35,7 @@ describe('figures of the desk', () => {
     expect((await ask('adoption')).items).toMatchObject([{ areaId: 'CRD01', orders: 2, activeDays: 1 }]);
   });
 
-  it('are the same in SQL, for who may read the lake', async () => {
+  it('serves the same figures through SQL to callers who may read the lake', async () => {
     const as = await desk.token('CRD01', 'lake:read');
     const sql = async (query: string) =>
       (
@@ -62,7 +62,7 @@ describe('figures of the desk', () => {
     expect((await desk.call('POST', '/v1/sql', { body: { sql: 'SELECT 1' } })).status).toBe(403);
   });
 
-  it('are found with the tables that they stand on', async () => {
+  it('lists the views and their underlying tables in the catalog', async () => {
     const as = await desk.token('CRD01', 'lake:read');
     const { items } = (await desk.call<{ items: object[] }>('GET', '/v1/tables', { as })).body;
     expect(items).toContainEqual(
@@ -77,7 +77,7 @@ describe('figures of the desk', () => {
   });
 });
 
-it('counts calls to partners with their cost, and loses none while the database is away', async () => {
+it('counts partner calls with their cost, and loses none during a database outage', async () => {
   const { db, log } = desk.parts;
   let away = true;
   const flaky = new Proxy(db, {

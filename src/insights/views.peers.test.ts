@@ -100,14 +100,14 @@ const inTrino = async (sql: string, user = 'ana'): Promise<string[]> => {
   }
 };
 
-describe('a real Trino with the rules that are made of the policies', () => {
-  it.each(deskViews)('answers $name as DuckDB does', async ({ sql }) => {
+describe('a real Trino with access rules generated from the policies', () => {
+  it.each(deskViews)('returns the same rows as DuckDB for $name', async ({ sql }) => {
     const expected = await rows(duckdb, sql, reader);
     expect(expected.length).toBeGreaterThan(0);
     expect(await inTrino(sql)).toEqual(expected);
   });
 
-  it('shows an area its own rows, with personal columns masked alike', async () => {
+  it('shows an area only its own rows, and masks personal columns as DuckDB does', async () => {
     const sql = 'SELECT envelope_id, requisitante_id FROM gold.envelopes';
     const expected = await rows(duckdb, sql, reader);
     expect(await inTrino(sql)).toEqual(expected);
@@ -115,7 +115,7 @@ describe('a real Trino with the rules that are made of the policies', () => {
     expect(await inTrino('SELECT count(*) FROM gold.envelopes', 'rui')).toEqual(['[200]']);
   });
 
-  it('denies what no rule names', async () => {
+  it('denies access that no rule grants', async () => {
     await expect(inTrino('SELECT count(*) FROM gold.envelopes', 'ze')).rejects.toThrow('Access Denied');
     await expect(inTrino('SELECT * FROM gold."envelopes$partitions"')).rejects.toThrow('Access Denied');
   });

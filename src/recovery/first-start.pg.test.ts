@@ -16,7 +16,7 @@ import { hasTables } from './first-start.ts';
 const start = async (env: NodeJS.ProcessEnv): Promise<void> =>
   (await openCommandPostgres(parseConfig(env), new PassThrough())).close();
 
-it('a home whose database folder is gone is refused, and doctor fails', async () => {
+it('refuses to start, and fails the doctor check, if a home has lost its database folder', async () => {
   await using home = await mkdtempDisposable(join(tmpdir(), 'lastro-lost-'));
   const env = { LASTRO_HOME: home.path };
   await copyTemplateCluster(home.path);
@@ -43,7 +43,7 @@ it.each([
   );
 });
 
-it('the database of any release counts as one, whichever tables it has', async () => {
+it('recognises the database of any release, whichever tables it has', async () => {
   const { pool, drop } = await testDatabase();
   try {
     await pool.query('DROP TABLE epocas, recovery_state CASCADE');

@@ -45,7 +45,7 @@ const openAlerts = () => {
 };
 
 describe('a database whose WAL is streamed', () => {
-  it('continues when its receiver is gone, and a drill finds everything that was acknowledged', async () => {
+  it('keeps accepting commits without its receiver, and a drill finds all acknowledged commits', async () => {
     const { db, act } = server;
     const first = startReceiver(store, env);
     opened.defer(first.stop);

@@ -73,7 +73,7 @@ const replaceSecond = async (change: (bytes: Buffer) => Buffer | Promise<Buffer>
 };
 
 describe('a restore', () => {
-  it("is refused if a segment holds its neighbour's bytes, and restores what precedes it only on request", async () => {
+  it("refuses a restore if a segment holds its neighbour's bytes, and restores the preceding WAL only on request", async () => {
     const intact = await verifyBackups({ store });
     expect(intact).toMatchObject({ intact: true, backups: 1, segments: 3 });
     expect(intact.restorable[0]?.to.getTime()).toBeGreaterThanOrEqual(between.getTime());
@@ -109,7 +109,7 @@ describe('a restore', () => {
     expect(await readFile(join(await restoreFiles(), 'signing-keys.json'), 'utf8')).toBe('new keys\n');
   });
 
-  it('is refused if a segment is missing', async () => {
+  it('refuses a restore if a segment is missing', async () => {
     const name = segmentName(segments[1] as Segment, archive.segmentBytes);
     const file = join(root, 'store', 'backup', 'wal', archive.system, name);
     const bytes = await readFile(file);
@@ -121,7 +121,7 @@ describe('a restore', () => {
 });
 
 describe('a rehearsal that shares the backup store', () => {
-  it('is not given the object store while the original is written', async () => {
+  it('a rehearsal does not take over the object store while the original is active', async () => {
     const home = join(root, 'rehearsal');
     const env = { ...process.env, ...(await newSecrets()), LASTRO_HOME: home, OBJECT_STORE: store.url };
     const program = fileURLToPath(new URL('../entry/lastro.ts', import.meta.url));
@@ -140,7 +140,7 @@ describe('a rehearsal that shares the backup store', () => {
     expect(await readHead(store)).toBeUndefined();
   });
 
-  it('cannot start a timeline while the original is written, and never takes over a restore unnoticed', async () => {
+  it('a rehearsal cannot start a timeline while the original is active, and is never silently chosen for a restore', async () => {
     const rehearsal = await restore({ at: between });
     expect(await rehearsal.acts()).toEqual(['first', 'second']);
     const refused = startReceiver(store, { LASTRO_HOME: rehearsal.home }, { quietMs: 120_000 });

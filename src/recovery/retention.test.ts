@@ -30,7 +30,7 @@ const backupOf = async (number: number, isComplete = true): Promise<string> => {
   return backup.id;
 };
 
-it('keeps what a restore to any wanted time needs, and nothing of backups that were never complete', async () => {
+it('keeps the backups needed for the recovery window, and removes old incomplete ones', async () => {
   await backupOf(1);
   const last = await backupOf(2);
   await backupOf(3, false);
@@ -41,7 +41,7 @@ it('keeps what a restore to any wanted time needs, and nothing of backups that w
   expect([...new Set(kept)].sort()).toEqual([last, recent, running]);
 });
 
-it('wants a new one when the newest is older than what is kept: else the log would grow for ever', async () => {
+it('reports a backup as due when the newest is older than the retention period', async () => {
   const archive = { store, system: '7' };
   expect(await isBackupDue(archive, 4)).toBe(true);
   expect(await isBackupDue(archive, 6)).toBe(false);

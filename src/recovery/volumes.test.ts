@@ -33,7 +33,7 @@ const backupIn = async (folder: string, volumesOf: (tar: Buffer) => Buffer[]) =>
 /** Whether a tar process is still running on the folder. */
 const isUnpacking = async (data: string): Promise<boolean> => (await processesNaming(data)).length > 0;
 
-it('unpacks a backup although tar exits before the store has ended its answer', async () => {
+it("unpacks a backup even if tar exits before the store's response has ended", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-volumes-'));
   const { store, backup, data } = await backupIn(folder.path, (tar) => [tar, Buffer.alloc(0)]);
   expect(backup.bytes % 10_240).toBe(0);
@@ -49,7 +49,7 @@ it('unpacks a backup although tar exits before the store has ended its answer', 
   expect(await readFile(join(data, 'file'))).toEqual(content);
 });
 
-it('refuses a backup that is cut short where tar sees no error', async () => {
+it('rejects a truncated backup that tar would accept', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-volumes-'));
   const { store, backup, data } = await backupIn(folder.path, (tar) => [tar.subarray(0, 5_632)]);
   await expect(unpackBackup(store, backup, data)).rejects.toThrow('it has 5632 bytes, expected 10240');

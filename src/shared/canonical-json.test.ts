@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { canonicalJson, writeCanonicalJson } from './canonical-json.ts';
 
 describe('canonical JSON (RFC 8785)', () => {
-  it('writes the example of section 3.2.2 as section 3.2.3 has it', () => {
+  it('serialises the example of section 3.2.2 as shown in section 3.2.3', () => {
     const value = JSON.parse(
       '{"numbers":[333333333.33333329,1E30,4.50,2e-3,0.000000000000000000000000001],' +
         '"string":"\\u20ac$\\u000F\\u000aA\'\\u0042\\u0022\\u005c\\\\\\"\\/","literals":[null,true,false]}',
@@ -65,7 +65,7 @@ describe('canonical JSON (RFC 8785)', () => {
     );
   });
 
-  it('writes the same text in parts', () => {
+  it('produces the same text when streaming in parts', () => {
     const value = Array.from({ length: 5000 }, (_, i) => ({ id: `é${i}`, list: [i, [i]] }));
     const parts: string[] = [];
     writeCanonicalJson(value, (part) => parts.push(part));

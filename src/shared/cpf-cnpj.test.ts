@@ -8,15 +8,15 @@ const vectors = JSON.parse(
   await readFile(new URL('../../test/fixtures/documents/cpf-cnpj.json', import.meta.url), 'utf8'),
 ) as Record<'cpf_valido' | 'cpf_invalido' | 'cnpj_valido' | 'cnpj_invalido', string[]>;
 
-describe('documents', () => {
-  it('are valid or not as the published vectors say', () => {
+describe('CPF and CNPJ validation', () => {
+  it('agrees with the published test vectors', () => {
     expect(vectors.cpf_valido.filter((text) => !isCpf(text))).toEqual([]);
     expect(vectors.cnpj_valido.filter((text) => !isCnpj(text))).toEqual([]);
     expect(vectors.cpf_invalido.filter(isCpf)).toEqual([]);
     expect(vectors.cnpj_invalido.filter(isCnpj)).toEqual([]);
   });
 
-  it('of people are judged as another validator does, but for the one that it forbids', () => {
+  it('agrees with another CPF validator, except for the one number that it blocklists', () => {
     const digits = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 9, maxLength: 9 });
     fc.assert(
       fc.property(digits, fc.integer({ min: 0, max: 99 }), (nine, end) => {
@@ -32,7 +32,7 @@ describe('documents', () => {
     }
   });
 
-  it('are upper case, without punctuation or blanks', () => {
+  it('rejects lower case, punctuation and white space', () => {
     for (const text of ['529.982.247-25', ' 52998224725', '5299822472\n5', '٥٢٩٩٨٢٢٤٧٢٥'])
       expect(isCpf(text)).toBe(false);
     for (const text of ['12abc34501de35', '12.ABC.345/01DE-35']) expect(isCnpj(text)).toBe(false);

@@ -55,14 +55,14 @@ describe('JSON text', () => {
     expect(readJsonText(text)).toMatchObject({ readable: false, violations: [{ pointer: '' }] });
   });
 
-  it('says what it expected and where', () => {
+  it('reports what was expected and at which character', () => {
     expect(violations('{"a":1,}')).toEqual([
       ['', 'expected a key in double quotes (JSON), found "}" at character 8'],
     ]);
     expect(violations('[')[0]?.[1]).toContain('found the end of the text');
   });
 
-  it('names every duplicate key by its pointer', () => {
+  it('reports every duplicate key with its pointer', () => {
     expect(
       violations('{"a":1,"b":{"c/d":1,"c/d":2},"a":[{"x":1,"\\u0078":2}],"__proto__":1,"__proto__":2}'),
     ).toEqual([
@@ -73,14 +73,14 @@ describe('JSON text', () => {
     ]);
   });
 
-  it('names numbers whose fraction a double would lose, and no others', () => {
+  it('reports only numbers whose fraction a double would lose', () => {
     expect(
       violations('[1.00000000000000000001,9007199254740991.2,1e-400]').map(([pointer]) => pointer),
     ).toEqual(['/0', '/1', '/2']);
     expect(violations('[1.0,1.50e1,1e3,0.0,-0.000e5,100e-2,0.1,1e-7,12.5]')).toEqual([]);
   });
 
-  it('gives up on nesting before the stack does', () => {
+  it('rejects deep nesting before the stack overflows', () => {
     expect(readJsonText(`${'['.repeat(500)}${']'.repeat(500)}`).readable).toBe(true);
     expect(readJsonText('['.repeat(1_000_000)).readable).toBe(false);
     expect(readJsonText('{"a":'.repeat(1_000_000)).readable).toBe(false);

@@ -11,14 +11,14 @@ const read = async (...chunks: string[]): Promise<string[]> => {
 };
 
 describe('lines of a stream', () => {
-  it('gives the lines however the chunks cut them, and a last one without line feed', async () => {
+  it('splits lines across any chunk boundaries, including a last line without a line feed', async () => {
     expect(await read('a\nbc\n', 'd')).toEqual(['a', 'bc', 'd']);
     expect(await read('a', 'b', 'c\nd', '\n')).toEqual(['abc', 'd']);
     expect(await read('\n\n')).toEqual(['', '']);
     expect(await read()).toEqual([]);
   });
 
-  it('does not tear characters apart', async () => {
+  it('keeps multi-byte characters intact across chunks', async () => {
     const bytes = Buffer.from('é\u{1f600}\n');
     const lines: string[] = [];
     for await (const line of linesOf(Readable.from([...bytes].map((byte) => Buffer.from([byte]))))) {

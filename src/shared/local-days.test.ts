@@ -27,7 +27,7 @@ describe('the days of São Paulo', () => {
     expect(endOfDay(date)).toBe(end);
   });
 
-  it('starts each day at its first instant, in every year of summer time and after', () => {
+  it('starts each day at its first instant, with and without daylight saving time', () => {
     const dates = fc.date({
       min: new Date('1915-01-01T00:00:00Z'),
       max: new Date('2099-12-31T00:00:00Z'),
@@ -45,7 +45,7 @@ describe('the days of São Paulo', () => {
     );
   });
 
-  it('does so on every day on which the clocks changed', () => {
+  it('starts each day correctly across every clock change from 1985 to 2019', () => {
     for (let instant = Date.UTC(1985, 0, 1); instant < Date.UTC(2020, 0, 1); instant += 86_400_000) {
       const day = new Date(instant).toISOString().slice(0, 10);
       const start = Date.parse(startOfDay(day));
@@ -53,7 +53,7 @@ describe('the days of São Paulo', () => {
     }
   });
 
-  it('knows dates that do not exist', () => {
+  it('rejects dates that do not exist', () => {
     expect(isLocalDate('2026-02-29')).toBe(false);
     expect(isLocalDate('2026-13-01')).toBe(false);
     expect(isLocalDate('26-01-01')).toBe(false);

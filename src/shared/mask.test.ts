@@ -33,8 +33,8 @@ const maskValue = (value: unknown): unknown => {
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [maskText(name), maskValue(inner)]));
 };
 
-describe('masked text', () => {
-  it('has no CPF, e-mail or phone, in whatever form people write them', () => {
+describe('masking of personal data', () => {
+  it('masks CPFs, e-mail addresses and phone numbers in their usual formats', () => {
     const text =
       '52998224725 529.982.247-25 maria.silva@example.com +55 11 98765-4321 +5511987654321 (11) 98765-4321 (11)3333-4444';
     expect(maskText(text)).toBe(
@@ -42,7 +42,7 @@ describe('masked text', () => {
     );
   });
 
-  it('has none in any grouping that people use', () => {
+  it('masks CPFs and phone numbers in any common digit grouping', () => {
     const nine = fc.stringMatching(/^\d{9}$/);
     const gap = fc.constantFrom('', ' ', '.', '-', '\u00a0');
     const cpf = fc
@@ -81,7 +81,7 @@ describe('masked text', () => {
     expect(maskText('529982247-25 5511987654321 11 98765-4321')).toBe('***.982.247-** ***4321 ***4321');
   });
 
-  it('keeps what only looks like one from afar', () => {
+  it('leaves dates, IP addresses, CNPJs and other similar numbers unmasked', () => {
     for (const text of [
       '2026-12-17 19:05:12 2026-12-17T19:05:12.123456-03:00 17/12/2026 1905',
       '192.168.100.25 12.345.678/0001-95 12345678000195 12ABC34501DE35 01310-100',
@@ -91,7 +91,7 @@ describe('masked text', () => {
       expect(maskText(text)).toBe(text);
   });
 
-  it('has no phone in a field that is named as one', () => {
+  it('masks any value in a field that is named like a phone', () => {
     const json =
       '{"telefone":"3333 4444","celularRecado": "x","phone":"(11","fone_a":"1","ramal":"3333 4444"}';
     expect(maskJsonText(json)).toBe(
@@ -99,11 +99,11 @@ describe('masked text', () => {
     );
   });
 
-  it('finds an e-mail that stands directly behind another', () => {
+  it('masks an e-mail address that directly follows another', () => {
     expect(maskText('ana@b.cd+bia@e.fg,@x.y @ a@b')).toBe('a***@b.cd+***@e.fg,@x.y @ a@b');
   });
 
-  it('takes as long as the text is: a file in Base64url is read once, not once for each of its characters', () => {
+  it('runs in linear time on long input, such as a Base64url file', () => {
     const file = `${'aA0-_'.repeat(400_000)} maria@example.com`;
     expect(maskText(file)).toBe(`${'aA0-_'.repeat(400_000)} m***@example.com`);
     // Rescanning from each character would take 2 * 10^12 steps, and the test would never finish.
@@ -111,7 +111,7 @@ describe('masked text', () => {
       expect(maskJsonText(part.repeat(200_000)).length).toBeGreaterThan(0);
   });
 
-  it('is the same in JSON, where an escape may stand before it', () => {
+  it('masks personal data that follows an escape sequence in JSON', () => {
     const value = { error: 'linha 1\n52998224725\tmaria@example.com\r\n(11) 98765-4321 \\n"52998224725"' };
     const masked = maskJsonText(JSON.stringify(value));
     expect(JSON.parse(masked)).toEqual({
@@ -119,7 +119,7 @@ describe('masked text', () => {
     });
   });
 
-  it('stays JSON where a number is masked, and the same as its values masked one by one', () => {
+  it('keeps JSON valid when a number is masked, and matches masking each value separately', () => {
     expect(maskJsonText('{"cpf":52998224725,"a":[-52998224725,1.5]}')).toBe(
       '{"cpf":"***.982.247-**","a":["-***.982.247-**",1.5]}',
     );
@@ -133,13 +133,13 @@ describe('masked text', () => {
     );
   });
 
-  it('of JSON leaves the digits of a long number alone', () => {
+  it('leaves long JSON numbers unmasked', () => {
     const json =
       '{"n":12345678901234567890123456789012345678,"t":"a52998224725","e":1e12345678901,"d":[-55.0000000000,5511.99998888]}';
     expect(maskJsonText(json)).toBe(json);
   });
 
-  it('leaves JSON readable, and its other parts as they are', () => {
+  it('leaves JSON without personal data unchanged', () => {
     fc.assert(
       fc.property(fc.json(), (json) => {
         const harmless = json.replaceAll(/\d{11,}/g, (digits) => digits.slice(0, 10)).replaceAll('@', '');

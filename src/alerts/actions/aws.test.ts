@@ -48,7 +48,7 @@ afterAll(async () => {
   await new Promise((closed) => aws.close(closed));
 });
 
-it('replaces the tasks of a service, and adds one up to a limit', async () => {
+it('restarts an ECS service, and scales it up by one task until the limit', async () => {
   const services = openServices('desk/lastro-{service}', settings);
   await services.restart('worker');
   expect(calls.at(-1)).toEqual([
@@ -60,7 +60,7 @@ it('replaces the tasks of a service, and adds one up to a limit', async () => {
   await expect(services.scale('api')).rejects.toThrow('scale it further manually');
 });
 
-it("keeps the firewall's list as the desk has it, and writes over nobody", async () => {
+it('syncs the WAF IP set with the blocked addresses, without overwriting a concurrent change', async () => {
   const firewall = openFirewall('arn:aws:wafv2:sa-east-1:123456789012:regional/ipset/blocked/0b1c', settings);
   await firewall(new Set(['8.8.4.4', '2001:4860:4860::8844', '9.9.9.9']));
   expect(list.Addresses).toEqual(['8.8.4.4/32', '9.9.9.9/32']);

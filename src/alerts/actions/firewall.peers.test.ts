@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { pythonPrograms } from '../../../test/services/python.ts';
 import { openFirewall } from './firewall.ts';
 
-it("writes an IP set that moto keeps in AWS WAF's place", async () => {
+it("updates an IP set in moto's emulation of AWS WAF", async () => {
   const program = join(await pythonPrograms('moto', '5.2.5', '[server]'), 'moto_server');
   const server = spawn(program, ['-p', '0']);
   const ended = once(server, 'exit');

@@ -55,7 +55,7 @@ const run = (actionId: string, attempt = 0): Promise<void> => {
 const states = async (alert: Alert): Promise<unknown[]> =>
   (await actionsForAlerts(database.pool, [alert.id])).map(({ state, target }) => [state, target]);
 
-it('acts once for an alert, however often it is planned and its job runs, and only where it may', async () => {
+it('runs an action only if it is allowed, and once per alert despite duplicate plans and jobs', async () => {
   const alert = await firing({ action: 'redrive', queue: 'delivery_dead' });
   await plan([alert], ['block']);
   expect(planned).toEqual([]);
@@ -67,7 +67,7 @@ it('acts once for an alert, however often it is planned and its job runs, and on
   expect(await states(alert)).toEqual([['done', 'delivery']]);
 });
 
-it('leaves to people what did not help three times in a day', async () => {
+it('refuses an action that already ran three times in a day on the same target', async () => {
   const alerts = [];
   for (let each = 0; each < 4; each++) alerts.push(await firing({ action: 'redrive', queue: 'mail_dead' }));
   await plan(alerts);
@@ -76,7 +76,7 @@ it('leaves to people what did not help three times in a day', async () => {
   expect((await Promise.all(alerts.map(states))).flat()).toContainEqual(['refused', 'mail']);
 });
 
-it('tries again what fails, and says so in the end', async () => {
+it('retries a failing action, and marks it as failed after the last attempt', async () => {
   const alert = await firing({ action: 'redrive', queue: 'delivery_dead' });
   await plan([alert]);
   redrive = () => Promise.reject(new Error('no connection'));
@@ -86,7 +86,7 @@ it('tries again what fails, and says so in the end', async () => {
   expect(await states(alert)).toEqual([['failed', 'delivery']]);
 });
 
-it('blocks an address for an hour, never one of the own network, and lets somebody undo it', async () => {
+it('blocks a public address for an hour, never blocks a private one, and can undo the block', async () => {
   const [stranger, proxy] = [
     await firing({ action: 'block', address: '8.8.4.4' }),
     await firing({ action: 'block', address: '10.0.0.7' }),

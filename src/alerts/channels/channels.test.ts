@@ -170,7 +170,7 @@ const noticeOf = (count: number, summary: string): Notice => ({
 const targets = { slack: 'SLACK_OPS', teams: 'TEAMS_OPS', sms: '+5511912345678', phone: '+5511912345678' };
 
 it.each(Object.entries(targets))(
-  '%s sends what its provider takes, of one alert and of many',
+  '%s sends a valid request for one alert and for many',
   async (name, target) => {
     const { send } = channels[name as ChannelName];
     await send(deps, target, noticeOf(1, 'O parceiro <powers> & outros não respondem'));
@@ -182,7 +182,7 @@ it.each(Object.entries(targets))(
   },
 );
 
-it('has one incident for each alert at ServiceNow, however often it is told, and resolves it', async () => {
+it('keeps one ServiceNow incident per alert across repeated notifications, and resolves it', async () => {
   const { send } = channels.servicenow;
   const notice = noticeOf(2, `${'Muito longo '.repeat(50)}ana@banco.example`);
   await send(deps, 'incident', notice);
@@ -196,7 +196,7 @@ it('has one incident for each alert at ServiceNow, however often it is told, and
   expect(incidents.map(({ state }) => state)).toEqual(['6', undefined]);
 });
 
-it('signs in at Twilio, and tells of a refusal without the address of a hook, which is a secret', async () => {
+it('authenticates to Twilio, and omits the secret webhook URL from errors', async () => {
   await channels.sms.send(deps, targets.sms, noticeOf(1, 'Teste'));
   expect(got[0]?.authorization).toBe(`Basic ${Buffer.from('AC1:hush').toString('base64')}`);
   const broken = { ...deps, env: { SLACK_OPS: `${deps.env['TEAMS_OPS']}` } };
@@ -205,7 +205,7 @@ it('signs in at Twilio, and tells of a refusal without the address of a hook, wh
   await expect(refusal).rejects.not.toThrow('/teams');
 });
 
-it('calls nobody for what is not critical, or well again', () => {
+it('makes no phone call for a non-critical or resolved alert', () => {
   const { takes } = channels.phone;
   expect([takes({ severity: 'critical' }, 'new'), takes({ severity: 'warning' }, 'new')]).toEqual([
     true,

@@ -106,7 +106,7 @@ const disagreements = (output: string): string[] => {
 };
 
 it.skipIf(!there)(
-  `promtool finds the same for ${expressions} random expressions`,
+  `agrees with promtool on ${expressions} random expressions`,
   async () => {
     const momentAt = promtoolContext(input, 15_000);
     const tests: object[] = [];
@@ -151,7 +151,7 @@ it.skipIf(!there)(
   300_000,
 );
 
-it.skipIf(!there)('promtool accepts the rules that are shipped, and their tests', async () => {
+it.skipIf(!there)('promtool accepts the shipped rules and passes their tests', async () => {
   const file = new URL('../../../monitoring/rules.test.yml', import.meta.url).pathname;
   expect((await run(promtool, ['test', 'rules', file])).stdout).toContain('SUCCESS');
 });

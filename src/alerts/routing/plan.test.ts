@@ -57,8 +57,8 @@ const toldAt = (
   });
 };
 
-describe('people', () => {
-  it('are told once of an alert, again after an hour, and their chief after a quarter', () => {
+describe('notification routing', () => {
+  it('notifies once, escalates after 15 minutes and repeats after an hour', () => {
     const alert = alertOf('PartnerAway');
     expect(toldAt([0, 1, 14, 15, 30, 60, 61], () => [alert])).toEqual([
       '0 renata new 1',
@@ -67,7 +67,7 @@ describe('people', () => {
     ]);
   });
 
-  it('are left alone once somebody has taken it, and told of its end', () => {
+  it('stops repeating after an acknowledgement, but still sends the resolution', () => {
     const alert = alertOf('PartnerAway');
     const taken = { ...alert, acknowledged: { by: 'renata', at: new Date(morning) } };
     const over: Alert = { ...taken, state: 'resolved', resolvedAt: new Date(morning) };
@@ -77,7 +77,7 @@ describe('people', () => {
     ]);
   });
 
-  it('get one message for alerts of one name, and at most one a minute', () => {
+  it('groups alerts of one name into one message, at most once a minute', () => {
     const alerts = Array.from({ length: 5 }, (_, index) => alertOf('PartnerAway', { partner: `p${index}` }));
     expect(toldAt([0, 0.5, 1, 2], (at) => alerts.slice(0, at === 0 ? 3 : 5))).toEqual([
       '0 renata new 3',
@@ -85,7 +85,7 @@ describe('people', () => {
     ]);
   });
 
-  it('that are only called do not hear of the end, which leaves nothing to be told', () => {
+  it('closes a resolved alert without a notification if its receiver has only a phone', () => {
     const phone = `{ receivers: { ana: { name: Ana, addresses: [{ phone: "+5511912345678" }] } }, routes: [{ tell: ana }] }`;
     const settings = { TWILIO_ACCOUNT_SID: 'AC1', TWILIO_AUTH_TOKEN: 'x', TWILIO_FROM: '+5511900000000' };
     const called = readRoutes(phone, 'routes.yml', settings);
@@ -107,20 +107,20 @@ describe('people', () => {
     expect(last).toMatchObject({ messages: [], alerts: [{ settled: true }], known: { alerts: [] } });
   });
 
-  it('take turns by the week', () => {
+  it('rotates the on-call receiver weekly', () => {
     const alert = alertOf('PartnerAway');
     const week = 7 * 24 * 60;
     expect(toldAt([0], () => [alert], { from: morning + week * minute })).toEqual(['0 jorge new 1']);
   });
 
-  it('are told in their hours, also of what began before', () => {
+  it("notifies when a route's hours start, also of alerts that fired earlier", () => {
     const alert = alertOf('QuorumRateFell', { area: 'RUR01', severity: 'info' }, { severity: 'info' });
     expect(toldAt([-61, -60, 0], () => [alert])).toEqual(['-60 rural new 1']);
   });
 });
 
-describe('nobody is told', () => {
-  it('of what is silenced, until the silence ends', () => {
+describe('notification suppression', () => {
+  it('suppresses a silenced alert until the silence ends', () => {
     const [powers, people] = [
       alertOf('PartnerAway', { partner: 'powers' }),
       alertOf('PartnerAway', { partner: 'people' }),
@@ -139,7 +139,7 @@ describe('nobody is told', () => {
     ]);
   });
 
-  it('of what follows from another alert, but never because both lack a label', () => {
+  it('suppresses an inhibited alert, but does not treat a label missing from both alerts as equal', () => {
     const cause = alertOf('PartnerAway', { partner: 'powers' });
     const follows = alertOf('OrdersWait', { partner: 'powers' });
     const other = alertOf('OrdersWait', { partner: 'people' });
@@ -149,7 +149,7 @@ describe('nobody is told', () => {
   });
 });
 
-describe('a file of routes', () => {
+describe('the routes file', () => {
   const file = (change: string): string => `
 receivers: { ana: { name: Ana, addresses: [{ email: ana@banco.example }] } }
 routes: [{ tell: ana }]
@@ -167,11 +167,11 @@ ${change}`;
     ],
     [file('').replace('tell: ana', 'tell: ana, repeat: often'), 'expected a duration such as 15m or 4h'],
     [file('inhibited: []'), 'inhibited'],
-  ])('is refused, saying what is wrong: %s', (text, words) => {
+  ])('rejects an invalid routes file and names the error: %s', (text, words) => {
     expect(() => readRoutes(text, 'routes.yml', {})).toThrow(words);
   });
 
-  it('has hours that go over midnight', () => {
+  it('supports route hours that span midnight', () => {
     const night = { days: ['fri', 'sat'], from: '22:00', to: '06:00' };
     const at = (time: string): boolean => isRouteActive(night, new Date(`2026-01-${time}:00-03:00`));
     expect([at('09T21:59'), at('09T22:00'), at('10T05:59'), at('10T06:00')]).toEqual([

@@ -27,22 +27,25 @@ const sorted = (alerts: Expected[]): string[] =>
     )
     .sort();
 
-it.each(tests)('finds what promtool expects: $name', ({ interval, input_series, alert_rule_test }) => {
-  const momentAt = promtoolContext(input_series, durationMs(interval));
-  const evaluate = openEvaluation(rules, (rule, error) => expect.unreachable(`${rule}: ${String(error)}`));
-  const asked = alert_rule_test.map((each) => ({ ...each, ms: durationMs(each.eval_time) }));
-  let troubles: ActiveAlert[] = [];
-  for (let ms = 0; ms <= Math.max(...asked.map((each) => each.ms)); ms += 15_000) {
-    troubles = evaluate(momentAt(ms), troubles);
-    for (const { alertname, exp_alerts } of asked.filter((each) => each.ms === ms)) {
-      const found = troubles
-        .filter(({ name, firing }) => firing && name === alertname)
-        // promtool leaves out labels that are empty, as Prometheus does.
-        .map(({ labels, annotations }) => ({
-          exp_labels: Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== '')),
-          exp_annotations: annotations,
-        }));
-      expect([alertname, ms, ...sorted(found)]).toEqual([alertname, ms, ...sorted(exp_alerts)]);
+it.each(tests)(
+  'produces the alerts that the promtool test expects: $name',
+  ({ interval, input_series, alert_rule_test }) => {
+    const momentAt = promtoolContext(input_series, durationMs(interval));
+    const evaluate = openEvaluation(rules, (rule, error) => expect.unreachable(`${rule}: ${String(error)}`));
+    const asked = alert_rule_test.map((each) => ({ ...each, ms: durationMs(each.eval_time) }));
+    let troubles: ActiveAlert[] = [];
+    for (let ms = 0; ms <= Math.max(...asked.map((each) => each.ms)); ms += 15_000) {
+      troubles = evaluate(momentAt(ms), troubles);
+      for (const { alertname, exp_alerts } of asked.filter((each) => each.ms === ms)) {
+        const found = troubles
+          .filter(({ name, firing }) => firing && name === alertname)
+          // promtool leaves out labels that are empty, as Prometheus does.
+          .map(({ labels, annotations }) => ({
+            exp_labels: Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== '')),
+            exp_annotations: annotations,
+          }));
+        expect([alertname, ms, ...sorted(found)]).toEqual([alertname, ms, ...sorted(exp_alerts)]);
+      }
     }
-  }
-});
+  },
+);

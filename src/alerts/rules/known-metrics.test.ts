@@ -15,12 +15,12 @@ beforeAll(async () => {
 const unknown = (names: Iterable<string>): string[] =>
   [...names].filter((name) => !known.has(name) && !known.has(name.replace(/_(?:bucket|sum|count)$/, '')));
 
-it('rules ask for metrics that the desk has', async () => {
+it('the rules use only metrics that Lastro defines', async () => {
   const { reach } = readRules(await readFile(`${root}monitoring/rules.yml`, 'utf8'), 'rules.yml');
   expect(unknown(reach.keys())).toEqual([]);
 });
 
-it('so do the panels of the dashboard', async () => {
+it('the dashboard panels use only metrics that Lastro defines', async () => {
   const { panels } = JSON.parse(await readFile(`${root}monitoring/grafana/desk.json`, 'utf8')) as {
     panels: { title: string; targets: { expr: string }[] }[];
   };

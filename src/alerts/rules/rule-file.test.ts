@@ -6,8 +6,8 @@ const file = (rule: string): string => `groups: [{ name: test, rules: [${rule}] 
 const rule = (change: string): string =>
   file(`{ alert: Away, expr: up == 0, labels: { type: application, severity: warning }, ${change} }`);
 
-describe('a file of rules', () => {
-  it('that is shipped can be read, and each rule has a page that says what to do', async () => {
+describe('the rules file', () => {
+  it('parses the shipped rules, each of which has a runbook', async () => {
     const path = new URL('../../../monitoring/rules.yml', import.meta.url);
     const { rules } = readRules(await readFile(path, 'utf8'), 'rules.yml');
     expect(rules.length).toBeGreaterThan(2);
@@ -31,7 +31,7 @@ describe('a file of rules', () => {
     [rule('').replace('up == 0', '"up =="'), 'rule Away: up ==: "the end" is not valid PromQL'],
     [rule('').replace('up == 0', '"topk(3, up)"'), '"topk" is not supported by the built-in evaluator'],
     [rule('').replace('up == 0', '"{job=~\\"a\\"}"'), 'has no metric name'],
-  ])('is refused, saying what is wrong: %s', (text, words) => {
+  ])('rejects an invalid rules file and names the error: %s', (text, words) => {
     expect(() => readRules(text, 'rules.yml')).toThrow(words);
   });
 });

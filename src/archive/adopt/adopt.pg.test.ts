@@ -85,7 +85,7 @@ const keysThere = async (): Promise<string[]> => {
   return Items.map(({ pk, sk }) => `${pk?.S} ${sk?.S}`).sort();
 };
 
-it('a table of another shape is proposed a mapping, archived by it, and restored as it was', async () => {
+it('proposes a mapping for a table with another schema, archives with it, and restores the original items', async () => {
   await expect(lastro(['run', '--table', 'pedidos'])).rejects.toThrow(
     /key of table pedidos to be ordem_id \(S\), found pk \(S\) and sk \(S\); run `lastro archive adopt pedidos`/,
   );
@@ -138,7 +138,7 @@ it('a table of another shape is proposed a mapping, archived by it, and restored
   expect(found.found).toHaveLength(9);
 });
 
-it('a mapping that nobody can read is refused', async () => {
+it('rejects an unreadable mapping file', async () => {
   await expect(lastro(['plan'], { LASTRO_ORDERS_MAPPING: join(folder, 'keys.json') })).rejects.toThrow(
     /invalid mapping; generate one with `lastro archive adopt/,
   );

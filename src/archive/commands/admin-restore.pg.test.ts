@@ -120,7 +120,7 @@ it("restores another table's order by its id, with a warning", async () => {
   expect(stderr).toBe('a1: archived from table first, not from second\n');
 }, 60_000);
 
-it('restores the newest versions of a batch that a copy of the table took over, into either table', async () => {
+it('restores the newest versions into either table after a batch was reassigned to a copy of the table', async () => {
   for (const table of ['first', 'copy']) await createTable(table);
   await archiveOrders('first', { o1: 1, o2: 1 });
   await archiveOrders('first', { o2: 2 });

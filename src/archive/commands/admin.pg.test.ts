@@ -49,7 +49,7 @@ const maintenanceDeps = () => {
   return { pool, lake, journal, stagingFolder, clock, table: 'ordens' };
 };
 
-it('a catalog that cannot join the transaction is refused before anything is done', async () => {
+it('rejects a catalog that cannot join the transaction before starting any work', async () => {
   fill(2);
   const lake = { ...archive.lake, catalog: { ...archive.lake.catalog, alone: true as const } };
   const expected = /the archive commits .* expected LAKE_CATALOG=jdbc or jdbc\+glue/;
@@ -63,8 +63,8 @@ it('a catalog that cannot join the transaction is refused before anything is don
   expect((await database.pool.query('SELECT count(*)::int AS runs FROM runs')).rows).toEqual([{ runs: 0 }]);
 });
 
-describe('a receipt', () => {
-  it('is good offline for each order, and for nothing else', async () => {
+describe('an archive receipt', () => {
+  it("verifies each order's receipt offline, and rejects forged receipts and other items", async () => {
     const items = fill(7);
     await archive.run();
     for (const item of items)
@@ -97,8 +97,8 @@ describe('a receipt', () => {
   });
 });
 
-describe('a delay', () => {
-  it('leaves proven orders in DynamoDB until it is over, also when files were compacted meanwhile: receipts stay good', async () => {
+describe('delayed deletion', () => {
+  it('keeps verified orders in DynamoDB until the delay ends, and keeps receipts valid across a compaction', async () => {
     const items = fill(5);
     const limits = { ...archive.deps.limits, batchOrders: 2 };
     expect((await archive.run({ removeDelayMs: 3_600_000, limits })).counts).toMatchObject({
@@ -132,7 +132,7 @@ describe('a delay', () => {
   });
 });
 
-describe('restoring', () => {
+describe('restoring archived orders', () => {
   const restore = async (
     request: Partial<Parameters<typeof restoreOrders>[1]>,
   ): Promise<Record<string, string>> => {
@@ -147,7 +147,7 @@ describe('restoring', () => {
     return outcomes;
   };
 
-  it('puts orders back as they were, marks them, and never writes over another version', async () => {
+  it('restores orders unchanged, marks them as restored, and never overwrites another version', async () => {
     const items = fill(4);
     await archive.run();
     const newer = order('o1', { versao: { N: '9' } });
@@ -188,7 +188,7 @@ describe('restoring', () => {
     expect(await archivedOrder(database.pool, 'o0')).toMatchObject({ areaId: 'CRD01' });
   });
 
-  it('takes an area and a month, and runs follow the ages of areas and do what was planned', async () => {
+  it('plans without changes, archives by per-area ages, and restores by area and month', async () => {
     fill(9, (at) => ({
       area_id: { S: `A${at % 2}` },
       data_criacao: { S: `2024-0${at === 0 ? 4 : 5}-05T00:00:00.000Z` },
@@ -266,7 +266,7 @@ describe('erasure', () => {
     return text;
   };
 
-  it('removes what the person requested, makes the rest anonymous, in every file there is, and leaves all other proofs good', async () => {
+  it("erases the person's own orders and anonymises the rest in every file, and keeps other receipts valid", async () => {
     withMaria();
     await archive.run();
     const kept = await Promise.all(['o3', 'o4', 'o5'].map(receiptOf));
@@ -301,7 +301,7 @@ describe('erasure', () => {
     ]);
   });
 
-  it('waits for the proof of what a killed run has committed, and is refused with the ground and the date where a retention or a legal hold stands', async () => {
+  it('refuses to erase while a batch is unverified, or under a retention period or legal hold, citing the ground and date', async () => {
     withMaria();
     const dying = archive.run({
       failpoint: (point) => {
@@ -337,7 +337,7 @@ describe('erasure', () => {
     expect((await erase(deps(), request({}))).erased).toBe(2);
   });
 
-  it('that died anywhere is ended by the same call; where rows must stay, they are made anonymous', async () => {
+  it('finishes a crashed erasure when it is repeated, and keeps the rows in anonymise mode', async () => {
     withMaria();
     await archive.run();
     for (const dieAt of ['before-erase', 'after-erase']) {

@@ -15,7 +15,7 @@ describe('the size of an item', () => {
     ['a map of two', { M: { a: { S: 'x' }, b: { NULL: true } } }, 9],
     ['a list of one', { L: [{ S: 'xy' }] }, 6],
     ['a set', { SS: ['ab', 'c'] }, 3],
-  ])('with %s is that of name and value', (_, value, bytes) => {
+  ])("counts the bytes of the attribute's name and value for %s", (_, value, bytes) => {
     expect(itemBytes({ nome: value })).toBe(4 + bytes);
   });
 });

@@ -39,8 +39,8 @@ const theirs: Item = {
   versao: { S: 'not a counter' },
 };
 
-describe('an item of a table that others shaped', () => {
-  it('is read as an order of the contract', () => {
+describe('a table mapping', () => {
+  it('maps an item to a standard order and back', () => {
     const order = asOrder(theirs, mapping) as Item;
     expect(order).toMatchObject({
       ordem_id: { S: '7' },
@@ -57,11 +57,11 @@ describe('an item of a table that others shaped', () => {
     expect(keyOf(mapping, '7')).toEqual({ pk: theirs.pk, sk: theirs.sk });
   });
 
-  it('is found by its key, whatever its id has', () => {
+  it('builds the key of an id that contains a replacement pattern', () => {
     expect(keyOf(mapping, '$&')).toEqual({ pk: { S: 'ORDER#$&' }, sk: { S: 'ORDER#$&' } });
   });
 
-  it('names nobody any more when it was made anonymous, under no name', () => {
+  it("leaves the person's id under no attribute name after anonymisation", () => {
     const order = asOrder(theirs, mapping) as Item;
     for (const person of ['4711', '12']) {
       const text = canonicalItem(storedItem(anonymous(order, person, openFinder([]))));
@@ -69,7 +69,7 @@ describe('an item of a table that others shaped', () => {
     }
   });
 
-  it('is no order where its keys say so', () => {
+  it('skips an item whose keys do not match the order pattern', () => {
     expect(asOrder({ ...theirs, pk: { S: 'CLIENT#7' } }, mapping)).toBeNull();
     expect(asOrder({ ...theirs, sk: { S: 'SIGNER#1' } }, mapping)).toBeNull();
   });
@@ -85,12 +85,12 @@ describe('an item of a table that others shaped', () => {
     ['05/11/2018 00:00', '2018-11-05T02:00:00.000Z'],
     ['31/02/2024', '31/02/2024'],
     ['soon', 'soon'],
-  ])('has its date %s read as %s', (text, instant) => {
+  ])('converts the date %s to %s', (text, instant) => {
     const order = asOrder({ ...theirs, createdAt: { S: text } }, mapping);
     expect(order?.data_criacao).toEqual({ S: instant });
   });
 
-  it('comes back from the archive as it was, whatever it has', () => {
+  it('round-trips arbitrary items through the mapping and the archive', () => {
     const places = Object.values(mapping.attributes).map(String);
     const item = fc
       .tuple(anyOrder, fc.dictionary(fc.constantFrom(...places, '_original', 'ordem_id_'), anyValue))

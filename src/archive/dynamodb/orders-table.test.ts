@@ -28,7 +28,7 @@ describe('dynalite', () => {
   });
   portSuite(() => ({ table: orders.table, set: (item) => standIn.load([item]) }));
 
-  it('says which table is missing', async () => {
+  it('names the missing table in its error', async () => {
     const other = openDynamoDb({
       table: 'outra',
       region: 'us-east-1',
@@ -41,7 +41,7 @@ describe('dynalite', () => {
     other.close();
   });
 
-  it('says that nobody answers, and that asking again may help', async () => {
+  it('reports an unreachable endpoint as a transient error', async () => {
     const nobody = openDynamoDb({
       table: 'ordens',
       region: 'us-east-1',
@@ -55,7 +55,7 @@ describe('dynalite', () => {
     nobody.close();
   });
 
-  it('waits for an answer no longer than it was told', async () => {
+  it('times out a request that gets no response', async () => {
     const silent = createServer(() => {}).listen(0, '127.0.0.1');
     await once(silent, 'listening');
     const slow = openDynamoDb({
@@ -71,13 +71,13 @@ describe('dynalite', () => {
   });
 });
 
-describe('the model in memory that the crash tests use', () => {
+describe('the in-memory table that the crash tests use', () => {
   const table = memoryOrders([], { index: true, pageSize: 9 });
   portSuite(() => ({ table, set: async (item) => table.set(item) }));
 });
 
-describe('the condition', () => {
-  it('is not made for an order without a version and with more attributes than fit', () => {
+describe('unchangedCondition', () => {
+  it('returns no condition for an order that has no version and too many attributes', () => {
     const many = Object.fromEntries(Array.from({ length: 200 }, (_, at) => [`a${at}`, { BOOL: true }]));
     const { versao: _version, ...old } = order('x', many);
     expect(unchangedCondition(old)).toBeNull();
@@ -90,7 +90,7 @@ describe('the condition', () => {
   });
 });
 
-describe('patience', () => {
+describe('withRetries', () => {
   const failing = (failures: Error[]): OrdersTable & { calls: number } => {
     const table = memoryOrders([order('o1')]);
     const counted = {
@@ -106,7 +106,7 @@ describe('patience', () => {
     return counted;
   };
 
-  it('asks again where it is throttled or gets no answer, and no more than it may', async () => {
+  it('retries throttled and transient failures, up to the attempt limit', async () => {
     const waits: number[] = [];
     const notices: string[] = [];
     const deps = {
@@ -131,7 +131,7 @@ describe('patience', () => {
     ).rejects.toThrow('slow (4 attempts)');
   });
 
-  it('pays for what it read before it reads more', async () => {
+  it('delays each read until the units of earlier reads fit the rate limit', async () => {
     let at = 0;
     const table = withRetries(
       memoryOrders(Array.from({ length: 50 }, (_, index) => order(`o${index}`))),

@@ -64,7 +64,7 @@ const archiveMentions = async (): Promise<void> => {
 };
 
 describe('an erasure', () => {
-  it('finds the person in free text of orders of others, names them, and replaces what may change', async () => {
+  it("reports mentions of the person in other people's orders, and replaces those that may be changed", async () => {
     await archiveMentions();
     await transaction(database.pool, (tx) =>
       changeArea(tx, 'CAMB1', { retentionMonths: 240 }, { by: 'ana', now: new Date() }),

@@ -26,20 +26,20 @@ const forms: Record<string, AttributeValue> = {
   'a set in an entry': { L: [entry({ SS: ['outra', person] })] },
 };
 
-it.each(Object.entries(forms))('finds and makes anonymous a participant in %s', (_, participantes) => {
+it.each(Object.entries(forms))('finds and anonymises a participant stored as %s', (_, participantes) => {
   const item = order('o1', { participantes });
   expect(role(item)).toBe('participant');
   expect(itemOf(rowOf(item))).toEqual(item);
   expect(role(anonymous(item, person, openFinder([])))).toBeNull();
 });
 
-it.each([{ N: '88' }, { SS: ['88'] }, { NS: ['88'] }])('finds a contract in %j', (contrato_id) => {
+it.each([{ N: '88' }, { SS: ['88'] }, { NS: ['88'] }])('reads a contract id stored as %j', (contrato_id) => {
   const item = order('o1', { contrato_id });
   expect(rowOf(item).contrato_id).toBe('88');
   expect(itemOf(rowOf(item))).toEqual(item);
 });
 
-it('finds nobody in an order that was made anonymous, whatever the order is like', () => {
+it('no longer finds the person in any anonymised order', () => {
   fc.assert(
     fc.property(
       anyOrder,

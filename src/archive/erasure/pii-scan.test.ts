@@ -20,7 +20,7 @@ const rowWith = (item: Item): ArchivedRow => ({
   arquivado_em: new Date(0),
 });
 
-describe('an identifier', () => {
+describe('personal identifiers', () => {
   it.each([
     ['12345678909', cpf],
     ['123.456.789-09', cpf],
@@ -31,11 +31,11 @@ describe('an identifier', () => {
     ['123', null],
     ['maria', null],
     ['ord_12345678909', null],
-  ])('is read from %j', (text, expected) => {
+  ])('parses or rejects %j as an identifier', (text, expected) => {
     expect(parseIdentifier(text)).toEqual(expected);
   });
 
-  it('comes from the own entry of the person, and a phone only under a name that says so', () => {
+  it("extracts identifiers from the person's own entry, and phones only from attributes named like a phone", () => {
     const entry = (id: string, more: Item) => ({ M: { cliente_participante_id: { S: id }, ...more } });
     const item = order('o1', {
       participantes: {
@@ -61,7 +61,7 @@ describe('an identifier', () => {
   });
 });
 
-describe('a mention', () => {
+describe('mentions of a person', () => {
   it.each([
     'CPF 123.456.789-09.',
     'cpf:12345678909',
@@ -71,7 +71,7 @@ describe('a mention', () => {
     'tel (11) 98765-4321',
     '+55 11 98765-4321',
     '5511987654321',
-  ])('is found in %j, replaced, and then not found any more', (note) => {
+  ])('finds and replaces the mention in %j', (note) => {
     const item = withNote(note);
     expect(finder.mayMention(rowWith(item))).toBe(true);
     expect(finder.find(item)).toMatchObject([{ where: 'metadados.nota', isNumber: false }]);
@@ -83,12 +83,12 @@ describe('a mention', () => {
     'ana.maria.silva@example.com.brasil',
     'xmaria.silva@example.com.br',
     '119876543210',
-  ])('is not in %j, which is somebody else’s', (note) => {
+  ])('does not match %j, which belongs to someone else', (note) => {
     expect(finder.find(withNote(note))).toEqual([]);
     expect(withoutMentions(withNote(note), finder)).toEqual(withNote(note));
   });
 
-  it('is found in names, lists, sets and numbers; a number stays, and no name is told', () => {
+  it('finds mentions in attribute names, lists, sets and numbers, keeps numbers, and masks names in the report', () => {
     const item = order('o1', {
       etiquetas: { SS: ['a', email.value] },
       lista: { L: [{ M: { texto: { S: phone.value } } }] },
@@ -107,7 +107,7 @@ describe('a mention', () => {
     ]);
   });
 
-  it('is never missed by the quick look at a row', () => {
+  it('never misses a mention in the row prefilter', () => {
     const around = anyText({ maxLength: 8 });
     const written = fc.constantFrom('12345678909', '123.456.789-09', email.value, '(11) 98765-4321');
     fc.assert(

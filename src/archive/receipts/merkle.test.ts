@@ -16,15 +16,15 @@ const roots = [
   'ddb89be403809e325750d3d263cd78929c2942b7942a34b77e122c9594a74c8c',
 ];
 
-describe('the tree of leaves', () => {
+describe('the Merkle tree', () => {
   it.each(roots.map((root, at) => ({ leaves: at + 1, root })))(
-    'of $leaves is that of RFC 6962',
+    'computes the RFC 6962 root of $leaves leaves',
     ({ leaves, root }) => {
       expect(merkleRoot(Buffer.concat(data.slice(0, leaves).map(leafHash))).toString('hex')).toBe(root);
     },
   );
 
-  it('has a proof for each leaf that leads to its root, and from no other place', () => {
+  it('proves each leaf at its own index and at no other', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 70 }), fc.nat(), (size, chance) => {
         const hashes = Array.from({ length: size }, (_, at) => leafHash(`leaf ${at}`));
@@ -41,7 +41,7 @@ describe('the tree of leaves', () => {
     );
   });
 
-  it('of nothing, or of half a leaf, is refused', () => {
+  it('rejects an empty tree, a partial leaf and an index out of range', () => {
     expect(() => merkleRoot(Buffer.alloc(0))).toThrow(/at least one leaf/);
     expect(() => merkleRoot(Buffer.alloc(40))).toThrow(/40 bytes/);
     expect(() => merkleProof(leafHash('a'), 1)).toThrow(/leaf 1 is out of range/);

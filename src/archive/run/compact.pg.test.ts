@@ -69,8 +69,8 @@ const requireLookup = async (
   expect((await ask('absent'))?.(gone)).toBe(true);
 };
 
-describe('small files of a month and area', () => {
-  it('of several runs are joined where it pays: eight of them, or two when nothing has come for a week', async () => {
+describe('archive compaction', () => {
+  it('compacts a partition with eight small files, or with two after a week without new batches', async () => {
     await archiveApart(7);
     expect(await compact()).toMatchObject({ filesBefore: 0, committed: null });
     await archiveApart(1, 7);
@@ -85,7 +85,7 @@ describe('small files of a month and area', () => {
     await requireWhole(9);
   });
 
-  it('are whole, with true receipts and lookup, whatever keeps them from being joined', async () => {
+  it('keeps rows, receipts and lookup intact when a compaction is skipped, rejected or killed', async () => {
     const killedAt = (dieAt: string) => (point: string) => {
       if (point === dieAt) throw new Error('killed');
     };

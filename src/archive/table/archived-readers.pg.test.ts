@@ -63,8 +63,8 @@ const hashes = (rows: readonly Record<string, unknown>[]): string[] =>
     })
     .sort();
 
-describe('what was archived', () => {
-  it('is read by `lastro sql`, equal to the source item by item', async () => {
+describe('reading the archive with other engines', () => {
+  it('`lastro sql` reads every archived order unchanged', async () => {
     const cache = await openFileCache({
       store: archive.lake.store,
       folder: `${archive.folder}/cache`,
@@ -90,7 +90,7 @@ describe('what was archived', () => {
     }
   });
 
-  it('is read by icebird from the table’s metadata on, equal to the source item by item', async () => {
+  it("icebird reads every archived order unchanged from the table's metadata", async () => {
     const { metadata, metadataLocation } = await loadTable(archive.lake, archivedOrdersTable);
     // icebird reads with fetch, and Node's fetch does not support `file:` URLs.
     vi.stubGlobal('fetch', async (input: string | URL | Request, init?: RequestInit): Promise<Response> => {

@@ -57,8 +57,8 @@ const rules = lifecycleRules({
   reportDays: 90,
 });
 
-describe("a bucket's rules", () => {
-  it('are set beside those of others, and the second time nothing changes', async () => {
+describe('bucket lifecycle rules', () => {
+  it('adds its lifecycle rules without removing others, and is idempotent', async () => {
     config = `<LifecycleConfiguration><Rule><ID>theirs</ID><Status>Enabled</Status><Filter><Prefix>logs/</Prefix></Filter><Expiration><Days>9</Days></Expiration></Rule></LifecycleConfiguration>`;
     expect((await bucket.plannedRules(rules)).changed).toBe(true);
     await bucket.applyRules(rules);
@@ -74,7 +74,7 @@ describe("a bucket's rules", () => {
     expect(changed).toBe(false);
   });
 
-  it('never expire data files, and leave objects too small for the cold class where they are', async () => {
+  it('never expires data files, and moves only large enough objects to the cold class', async () => {
     config = undefined;
     const { rules: planned } = await bucket.plannedRules(rules);
     for (const rule of planned) {
@@ -87,7 +87,7 @@ describe("a bucket's rules", () => {
     });
   });
 
-  it("do not shorten the deployment's retention of versions, and remove an earlier rule that did", async () => {
+  it("does not shorten the deployment's retention of versions, and removes an earlier rule that did", async () => {
     const rule = (id: string, prefix: string, days: number): string =>
       `<Rule><ID>${id}</ID><Status>Enabled</Status><Filter><Prefix>${prefix}</Prefix></Filter><NoncurrentVersionExpiration><NoncurrentDays>${days}</NoncurrentDays></NoncurrentVersionExpiration></Rule>`;
     config = `<LifecycleConfiguration>${rule('versions', '', 36)}${rule('lastro-archive-noncurrent', 'lake/', 30)}</LifecycleConfiguration>`;
@@ -98,13 +98,13 @@ describe("a bucket's rules", () => {
     expect(config?.match(/<NoncurrentDays>\d+/g)).toEqual(['<NoncurrentDays>36']);
   });
 
-  it('are not for a directory', () => {
+  it('rejects an object store that is a directory', () => {
     expect(() => openBucket('file:///x', { region: 'r' })).toThrow(/expected an object store in S3/);
   });
 });
 
 describe('erasure in a bucket with versions', () => {
-  it('removes every version that is not the current one, and delete markers', async () => {
+  it('purges all noncurrent versions and delete markers', async () => {
     expect(await bucket.purgeVersions('w/')).toBe(3);
     expect(deleted.sort()).toEqual(['lake/w/a.parquet v1', 'lake/w/b.parquet m1', 'lake/w/b.parquet v1']);
   });

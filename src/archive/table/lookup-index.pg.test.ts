@@ -75,7 +75,7 @@ const rowsBehind = async ({
 };
 
 describe('the lookup of archived orders', () => {
-  it('finds the files of every key, and few others', async () => {
+  it('selects all files that contain a key, and few others', async () => {
     const keys = (await allKeys()).filter((_, at) => at % 23 === 0);
     const total = (await paths()).length;
     let read = 0;
@@ -93,7 +93,7 @@ describe('the lookup of archived orders', () => {
     });
   });
 
-  it('has every file read that it does not know: after a compaction, and where it is not there at all', async () => {
+  it('falls back to searching files that are not indexed, after a compaction or without the lookup table', async () => {
     const key = (await allKeys()).find(({ kind }) => kind === 'contrato') ?? expect.unreachable();
     await fixture.write(
       archivedOrdersTable,
@@ -106,7 +106,7 @@ describe('the lookup of archived orders', () => {
     expect(await findOrderFiles(deps, [[key]])).toBeNull();
   });
 
-  it('is filled again, to the same answers', async () => {
+  it('rebuilds the lookup table with the same results', async () => {
     const files = (await paths()).length;
     expect(await refreshOrderLookup(deps)).toBe(files);
     expect(await refreshOrderLookup(deps)).toBe(0);

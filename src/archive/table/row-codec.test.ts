@@ -23,8 +23,8 @@ const exact = (item: Item): string =>
       : value,
   );
 
-describe('JSON of a value', () => {
-  it('gives back any value of any type', () => {
+describe('the JSON encoding of values', () => {
+  it('round-trips any DynamoDB value', () => {
     fc.assert(
       fc.property(anyValue, (value) => {
         const text = encodeValue(value);
@@ -35,7 +35,7 @@ describe('JSON of a value', () => {
     );
   });
 
-  it('is what the table says', () => {
+  it('encodes each special type in its documented form', () => {
     const said: [AttributeValue, string][] = [
       [{ N: '12345678901234567890123456789012345678' }, '12345678901234567890123456789012345678'],
       [{ N: '.5' }, '{"$number":".5"}'],
@@ -49,7 +49,7 @@ describe('JSON of a value', () => {
     for (const [value, text] of said) expect(encodeValue(value)).toBe(text);
   });
 
-  it('gives back maps whose names are its own marks, alone and beside others, however deep', () => {
+  it('round-trips maps whose keys look like type markers, at any depth', () => {
     const marked = fc.letrec<{ value: AttributeValue }>((tie) => ({
       value: fc.oneof(
         { maxDepth: 5, depthSize: 'large' },
@@ -68,20 +68,23 @@ describe('JSON of a value', () => {
     );
   });
 
-  it('reads nested maps that look like its own marks in few steps', () => {
+  it('decodes deeply nested `$map` keys without exponential work', () => {
     let value: AttributeValue = { S: 'x' };
     for (let depth = 0; depth < 30; depth++) value = { M: { $map: value, z: { N: '1' } } };
     expect(decodeValue(encodeValue(value))).toEqual(expect.objectContaining({}));
     expect(canonicalItem({ v: decodeValue(encodeValue(value)) })).toBe(canonicalItem({ v: value }));
   });
 
-  it.each(['', '{', '[1,', '{"$binary":1}', '{"$other":1}', 'nul', '"a', '1x'])('refuses %j', (text) => {
-    expect(() => decodeValue(text)).toThrow(/corrupt/);
-  });
+  it.each(['', '{', '[1,', '{"$binary":1}', '{"$other":1}', 'nul', '"a', '1x'])(
+    'rejects %j as corrupt',
+    (text) => {
+      expect(() => decodeValue(text)).toThrow(/corrupt/);
+    },
+  );
 });
 
-describe('a row', () => {
-  it('gives back any order, attribute by attribute, with the order of lists and sets', () => {
+describe('the row encoding of orders', () => {
+  it('round-trips any order, preserving the order of lists and sets', () => {
     fc.assert(
       fc.property(anyOrder, (item) => {
         const back = itemOf(rowOf(item));
@@ -92,7 +95,7 @@ describe('a row', () => {
     );
   });
 
-  it('has what the model names in its columns, and the rest in _atributos', () => {
+  it('stores modelled attributes in their columns, and the rest in _atributos', () => {
     const row = rowOf(
       order({
         metadados: { M: { canal: { S: 'web' } } },
@@ -126,7 +129,7 @@ describe('a row', () => {
     expect(row.logs_eventos_participante).toBe('[[]]');
   });
 
-  it('keeps the text of a creation instant in another form', () => {
+  it('preserves the original text of a non-canonical creation timestamp', () => {
     const row = rowOf(order({ data_criacao: { S: '2024-05-06T07:08:09-03:00' } }));
     expect(row.data_criacao.toISOString()).toBe('2024-05-06T10:08:09.000Z');
     expect(itemOf(row).data_criacao).toEqual({ S: '2024-05-06T07:08:09-03:00' });
@@ -137,7 +140,7 @@ describe('a row', () => {
     [{ data_criacao: { S: 'yesterday' } }, /data_criacao/],
     [{ ordem_id: { S: 'a\0b' } }, /ordem_id/],
   ] as [Record<string, AttributeValue>, RegExp][])(
-    'refuses an item that lacks what the table requires: %j',
+    'rejects an item with an invalid required attribute: %j',
     (more, words) => {
       expect(() => rowOf(order(more))).toThrow(InvalidItemError);
       expect(() => rowOf(order(more))).toThrow(words);
@@ -146,7 +149,7 @@ describe('a row', () => {
 });
 
 describe('the hash of a version', () => {
-  it('does not depend on the order of names and set members, and on nothing else', () => {
+  it('ignores the order of attribute names and set members, but not list order or types', () => {
     const one = order({ e: { SS: ['a', 'b'] }, f: { L: [{ N: '1' }, { N: '2' }] } });
     const other = Object.fromEntries(Object.entries({ ...one, e: { SS: ['b', 'a'] } }).reverse()) as Item;
     expect(itemHash(other)).toBe(itemHash(one));

@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => fixture.close());
 
-it('takes credit decisions over once, and takes out those that the desk has removed', async () => {
+it('exports each credit decision once, and removes deleted ones from the lake', async () => {
   const { lake, session, folder, database } = fixture;
   const { pool } = database;
   const files = await openFileCache({ store: lake.store, folder: `${folder}/files`, maxBytes: 1e9 });

@@ -72,7 +72,7 @@ const expectSame = async (): Promise<void> => {
 const noon = (minute: number): Date => new Date(Date.UTC(2026, 10, 30, 15, minute));
 
 describe('exportOrders', () => {
-  it('takes over new, changed and removed orders, each once, and nothing where nothing changed', async () => {
+  it('exports new, changed and deleted orders once each, and nothing if nothing changed', async () => {
     const ids = await Promise.all([0, 1, 2, 3].map((minute) => place(noon(minute))));
     expect(await run()).toBe(4);
     await expectSame();
@@ -96,7 +96,7 @@ describe('exportOrders', () => {
     ).toEqual([{ etapa: 'processamento', duracao_ms: '300000' }]);
   });
 
-  it('killed anywhere and run again leaves the lake the same, with few files however many commits there are', async () => {
+  it('recovers from a crash at any point, and keeps the number of files small across many commits', async () => {
     for (const [index, point] of ['staged', 'written', 'committing', 'committed'].entries()) {
       // Use distinct times: ids from the same millisecond sort randomly, which would make the file count
       // random.
@@ -121,7 +121,7 @@ describe('exportOrders', () => {
   });
 });
 
-it('adds the signing state to a table of release 0.2, and follows it', async () => {
+it('adds the signing state column to a table from release 0.2, and keeps it up to date', async () => {
   const at = new Date();
   const id = await place(at);
   await decide(id, at, true);

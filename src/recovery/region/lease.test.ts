@@ -128,7 +128,7 @@ describe('with the embedded database', () => {
   it('one process renews, and another replaces it without any exit', () =>
     checkRenewerReplacement({ processes: 20, minutes: 3 }));
 
-  it('keeps its pace of renewals after another writer records a change', async () => {
+  it('keeps its renewal interval after another writer records a change', async () => {
     const one = simulateRegions(clock, 10).addRegion('one');
     one.start(1, 0);
     await pass(minute);

@@ -7,8 +7,8 @@ const segment = { timeline: 1, number: 7n };
 const key = 'backup/wal/4711/000000010000000000000007';
 const newArchive = (): WalArchive => ({ store: openMemoryStore().store, system: '4711', segmentBytes });
 
-describe('a segment of the log', () => {
-  it('that is not whole is read from its parts, and never with a hole', async () => {
+describe('stored WAL segments', () => {
+  it('assembles a partial segment from its parts, and rejects a gap between them', async () => {
     const archive = newArchive();
     const log = Buffer.alloc(segmentBytes, 'log');
     for (const [from = 0, to = 0] of [
@@ -25,7 +25,7 @@ describe('a segment of the log', () => {
     await expect(readSegment(archive, segment)).rejects.toThrow('or a part of it');
   });
 
-  it('that is damaged is refused: the server would take it for the end', async () => {
+  it('rejects a damaged segment, which the server would mistake for the end of the WAL', async () => {
     const archive = newArchive();
     await putSegment(archive, segment, Buffer.alloc(segmentBytes, 'log'));
     const stored = await (await archive.store.get(key)).bytes();

@@ -5,12 +5,12 @@ import { parseHistory, parseSegmentName, planReplay, type Segment, segmentName }
 const size = 16 * 1024 ** 2;
 
 describe('the name of a segment', () => {
-  it('is what PostgreSQL calls it', () => {
+  it('formats segment names as PostgreSQL does', () => {
     expect(segmentName({ timeline: 2, number: 259n }, size)).toBe('000000020000000100000003');
     expect(segmentName({ timeline: 1, number: 259n }, 64 * 1024 ** 2)).toBe('000000010000000400000003');
   });
 
-  it('is read back, and other names are not', () => {
+  it('parses segment names, and rejects other file names', () => {
     const segment = fc.record({
       timeline: fc.integer({ min: 1, max: 2 ** 31 }),
       number: fc.bigInt(0n, 2n ** 38n - 1n),
@@ -25,24 +25,24 @@ describe('the name of a segment', () => {
   });
 });
 
-describe('a replay', () => {
+describe('planReplay', () => {
   const segments = (timeline: number, ...numbers: number[]): Segment[] =>
     numbers.map((number) => ({ timeline, number: BigInt(number) }));
   const names = ({ segments: planned }: { segments: readonly Segment[] }): string[] =>
     planned.map(({ timeline, number }) => `${timeline}/${number}`);
   const plain = { timeline: 1, history: [], segmentBytes: size };
 
-  it('goes from the backup to the last segment', () => {
+  it('replays from the backup to the last segment', () => {
     expect(names(planReplay(segments(1, 1, 2, 3, 4), { ...plain, from: 2n }))).toEqual(['1/2', '1/3', '1/4']);
   });
 
-  it('ends before a hole, and names it', () => {
+  it('stops before a missing segment, and reports it', () => {
     const replay = planReplay(segments(1, 2, 3, 5), { ...plain, from: 2n });
     expect(names(replay)).toEqual(['1/2', '1/3']);
     expect(replay.missing).toEqual({ timeline: 1, number: 4n });
   });
 
-  it('changes to the younger timeline where that branched off, whatever the older one wrote after', () => {
+  it("switches to the child timeline at its branch point, ignoring the parent's later segments", () => {
     // Timeline 2 branched from 1 in segment 3, and timeline 3 from 2 in segment 5.
     const history = parseHistory('1\t0/3000148\tno recovery target specified\n\n2\t0/5000000\tbefore 2026\n');
     const stored = [...segments(1, 1, 2, 3, 4, 5, 6), ...segments(2, 3, 4, 5, 6), ...segments(3, 5, 6)];
@@ -60,7 +60,7 @@ describe('a replay', () => {
     expect(to(1)).toEqual(['1/1', '1/2', '1/3', '1/4', '1/5', '1/6']);
   });
 
-  it('of a timeline of which nothing is stored yet takes the segment of its branch from the one before', () => {
+  it("uses the parent's branch segment if nothing of the new timeline is stored yet", () => {
     const history = parseHistory('1\t0/3000148\tx\n');
     const replay = planReplay(segments(1, 1, 2, 3, 4), {
       from: 2n,

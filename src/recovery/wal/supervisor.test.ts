@@ -12,31 +12,31 @@ const judged = (situations: readonly ReceiverState[]): Step[] => {
 const times = (count: number, situation: ReceiverState): ReceiverState[] =>
   Array.from({ length: count }, () => situation);
 
-describe('commits', () => {
-  it('wait for a receiver once it has caught up', () => {
+describe('the synchronous commit policy', () => {
+  it('makes commits wait for a receiver once it has caught up', () => {
     expect(judged([{ ...near, behindBytes: 1e9 }, near])).toEqual([undefined, 'wait']);
   });
 
-  it('never wait where there is none', () => {
+  it('never makes commits wait if there is no receiver', () => {
     expect(judged(times(9, { ...gone, waits: false, connected: null }))).toEqual(Array(9).fill(undefined));
   });
 
-  it('go on without one that has been away for five seconds, also at the start of a process', () => {
+  it('stops waiting for a receiver that has been disconnected for five seconds, also at process start', () => {
     expect(judged(times(7, gone)).indexOf('go on')).toBe(5);
     expect(judged([{ ...near, waits: true }, ...times(6, gone)]).indexOf('go on')).toBe(5);
   });
 
-  it('wait for one that is slow and goes on', () => {
+  it('keeps waiting for a slow receiver that makes progress', () => {
     const steps = judged(times(20, near).map((one, at) => ({ ...one, waits: true, stored: `0/${at >> 2}` })));
     expect(steps.every((step) => step === undefined)).toBe(true);
   });
 
-  it('wait through a restart of it', () => {
+  it('keeps waiting during a short restart of the receiver', () => {
     const steps = judged([...times(3, gone), { ...near, waits: true }, ...times(4, gone)]);
     expect(steps.every((step) => step === undefined)).toBe(true);
   });
 
-  it('go on without one that is there and does not store, and do not trust it again for a minute', () => {
+  it('stops waiting for a connected but stalled receiver, and does not retry it for a minute', () => {
     const slow = { ...near, waits: true };
     const steps = judged([...times(6, slow), ...times(70, near)]);
     expect(steps.indexOf('go on')).toBe(5);

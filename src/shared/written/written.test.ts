@@ -34,14 +34,14 @@ describe('numbers', () => {
     expect(readCents('25.000', '.')).toBeUndefined();
   });
 
-  it('does not guess in a setting', () => {
+  it('flags numbers in settings that may have a thousands separator', () => {
     expect(['30000', '0.125', '1.5', '30.000', '6,000'].filter(mayHaveThousands)).toEqual([
       '30.000',
       '6,000',
     ]);
   });
 
-  it('recognises what a spreadsheet shortened', () => {
+  it('recognises long numbers that a spreadsheet shortened to scientific notation', () => {
     expect(['2,02612E+11', '7E+13', '1.25E+03', '5e+12'].map(isShortenedNumber)).toEqual([
       true,
       true,
