@@ -10,7 +10,7 @@ import { saveAlerts, unclosedAlerts } from './store.ts';
 /** Prometheus does not limit the length of labels, so it is limited here. */
 const text = storableText(4_096);
 
-const told = z.looseObject({
+const alertSchema = z.looseObject({
   status: z.enum(['firing', 'resolved']),
   labels: z
     .looseObject({
@@ -32,7 +32,7 @@ const told = z.looseObject({
  * prometheus.io/docs/alerting/latest/configuration/#webhook_config).
  */
 export const alertmanagerSchema = z
-  .looseObject({ version: z.literal('4'), alerts: z.array(told).max(1_000) })
+  .looseObject({ version: z.literal('4'), alerts: z.array(alertSchema).max(1_000) })
   .meta({
     title: 'AlertmanagerMessage',
     examples: [

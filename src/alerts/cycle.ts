@@ -64,9 +64,9 @@ export const evaluateCycle = (
   });
   const alerts = [...kept, ...[...wrong.values()].map((trouble) => opened(trouble, now))];
   const messages = planMessages(routes, { ...before, alerts }, now);
-  const told = [...before.messages, ...messages];
+  const allMessages = [...before.messages, ...messages];
   const known = new Map(before.alerts.map((alert) => [alert.id, alert]));
-  const settled = new Set(alerts.filter((alert) => isClosed(routes, alert, told)));
+  const settled = new Set(alerts.filter((alert) => isClosed(routes, alert, allMessages)));
   return {
     alerts: alerts
       .filter((alert) => {
@@ -76,6 +76,6 @@ export const evaluateCycle = (
       .map((alert) => ({ ...alert, settled: settled.has(alert) })),
     dropped,
     messages,
-    known: { ...before, alerts: alerts.filter((alert) => !settled.has(alert)), messages: told },
+    known: { ...before, alerts: alerts.filter((alert) => !settled.has(alert)), messages: allMessages },
   };
 };

@@ -113,7 +113,7 @@ const partnerStates = async (db: Pool, now: Date): Promise<Operations['partners'
   const history = openHistory(operationsLookback);
   for (const reading of await readingsSince(db, new Date(ms - minutes * 60_000), '')) history.add(reading);
   history.endSilent(ms - silentMs, ms);
-  const ask = (name: keyof typeof partnerQueries): ReadonlyMap<string, number> => {
+  const valuesByPartner = (name: keyof typeof partnerQueries): ReadonlyMap<string, number> => {
     const { query } = partnerQueries[name];
     const found = query.kind === 'vector' ? query.at({ ms, series: history.series }) : [];
     return new Map(
@@ -123,10 +123,10 @@ const partnerStates = async (db: Pool, now: Date): Promise<Operations['partners'
     );
   };
   const [breaker, slowest, failures, waiting] = [
-    ask('breaker'),
-    ask('slowest'),
-    ask('failures'),
-    ask('waiting'),
+    valuesByPartner('breaker'),
+    valuesByPartner('slowest'),
+    valuesByPartner('failures'),
+    valuesByPartner('waiting'),
   ];
   return [...breaker.keys()].sort().map((partner) => {
     const failureRate = failures.get(partner) ?? null;

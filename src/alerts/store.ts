@@ -219,10 +219,10 @@ export const endSilence = async (tx: Tx, id: string, at: Date): Promise<Silence 
 };
 
 export const saveReading = async (db: Db, { instance, ms, samples }: Reading): Promise<void> => {
-  const told = samples.map(({ labels, value }) => [labels, String(value)]);
+  const pairs = samples.map(({ labels, value }) => [labels, String(value)]);
   await db.query(
     'INSERT INTO metric_readings (instance, read_at, samples) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING',
-    [instance, new Date(ms), JSON.stringify(told)],
+    [instance, new Date(ms), JSON.stringify(pairs)],
   );
 };
 

@@ -47,12 +47,12 @@ const silentMs = 20_000;
 /** Lease duration, and so the failover delay when the evaluating process dies. */
 const leaseTtlMs = 20_000;
 
-const forgetEveryMs = 600_000;
+const pruneIntervalMs = 600_000;
 
 /** Maximum number of concurrent deliveries. */
 const sentAtOnce = 4;
 
-const isAway = ({ labels, value }: Sample): boolean =>
+const isDatabaseDown = ({ labels, value }: Sample): boolean =>
   labels['__name__'] === 'lastro_database_up' && value === 0;
 
 export type WatchDeps = DeliverDeps & {
@@ -99,18 +99,18 @@ export const openWatch = (deps: WatchDeps) => {
   let readMs = 0;
   /** Changes made during a database outage, to be saved when it ends. */
   let unsaved = nothing;
-  let isGuarding = false;
+  let isSyncingFirewall = false;
   /** Resolves when all deliveries started so far have succeeded or failed. */
   let sending = Promise.resolve();
 
-  const ask = (now: Date): Outcome => {
+  const evaluateAndLog = (now: Date): Outcome => {
     const moment = { ms: now.getTime(), series: history.series };
     const outcome = evaluateCycle(routes, known, evaluate(moment, activeAlertsOf(known.alerts)), now);
-    for (const alert of outcome.alerts) tell(alert);
+    for (const alert of outcome.alerts) logAlert(alert);
     return outcome;
   };
   /** Logs an alert that is firing or resolved, regardless of the routes. */
-  const tell = ({ id, name, state, severity, labels, annotations }: Alert): void => {
+  const logAlert = ({ id, name, state, severity, labels, annotations }: Alert): void => {
     if (state === 'pending') return;
     const level = state === 'resolved' ? 'info' : severity === 'critical' ? 'error' : 'warn';
     log[level]({ alertId: id, alert: name, state, labels }, annotations['summary'] ?? name);
@@ -130,18 +130,18 @@ export const openWatch = (deps: WatchDeps) => {
     for (const messageId of await saveMessages(tx, messages))
       await deps.jobs.enqueue(tx, alertMessageQueue, { messageId }, { afterSeconds: 30 });
   };
-  const saveWhatWasTold = async (): Promise<void> => {
+  const saveOfflineChanges = async (): Promise<void> => {
     if (unsaved === nothing) return;
     await transaction(db, (tx) => save(tx, unsaved));
     unsaved = nothing;
   };
 
-  const lookTogether = async (now: Date, held: Fence): Promise<void> => {
+  const evaluateAsLeader = async (now: Date, held: Fence): Promise<void> => {
     const ms = now.getTime();
     for (const reading of await readingsSince(db, new Date(Math.max(ms - keepMs, readMs - 60_000)), instance))
       history.add(reading);
     readMs = ms;
-    if (ms % forgetEveryMs < evaluationIntervalMs) {
+    if (ms % pruneIntervalMs < evaluationIntervalMs) {
       await downsampleReadings(db, { before: new Date(ms - keepMs), now });
       await pruneAlerts(db, now);
     }
@@ -153,7 +153,7 @@ export const openWatch = (deps: WatchDeps) => {
       alerts.map(({ id }) => id),
     );
     known = { alerts, messages, silences: await silencesAt(db, now) };
-    const outcome = ask(now);
+    const outcome = evaluateAndLog(now);
     if (outcome.alerts.length + outcome.dropped.length + outcome.messages.length > 0)
       await transaction(db, async (tx) => {
         await assertFence(tx, held);
@@ -174,21 +174,21 @@ export const openWatch = (deps: WatchDeps) => {
    * Syncs the blocked addresses to the firewall. It runs in the background, so that a hanging firewall does
    * not delay notifications.
    */
-  const keepFirewall = async (): Promise<void> => {
-    if (!firewall || isGuarding) return;
-    isGuarding = true;
+  const syncFirewall = async (): Promise<void> => {
+    if (!firewall || isSyncingFirewall) return;
+    isSyncingFirewall = true;
     try {
       await firewall(await blockedAddresses(db));
     } catch (error) {
       log.error({ err: error }, 'could not write the blocked addresses to the firewall; will retry');
     } finally {
-      isGuarding = false;
+      isSyncingFirewall = false;
     }
   };
 
-  const lookAlone = async (now: Date): Promise<void> => {
+  const evaluateOffline = async (now: Date): Promise<void> => {
     history.hold(instance, now.getTime());
-    const { alerts, dropped, messages, ...outcome } = ask(now);
+    const { alerts, dropped, messages, ...outcome } = evaluateAndLog(now);
     known = outcome.known;
     const changed = new Set([...alerts.map(({ id }) => id), ...dropped]);
     const all = [...unsaved.alerts, ...known.alerts, ...alerts];
@@ -215,21 +215,21 @@ export const openWatch = (deps: WatchDeps) => {
     ms: now.getTime(),
     samples: await readRegistry(metrics, reach, service),
   });
-  const lookOnce = async (): Promise<void> => {
+  const runRound = async (): Promise<void> => {
     const now = clock();
     const reading = await read(now);
     history.add(reading);
     // Skip the database if it is known to be down, since calls to a lost host take long to time out.
-    if (fence && reading.samples.some(isAway)) return lookAlone(now);
+    if (fence && reading.samples.some(isDatabaseDown)) return evaluateOffline(now);
     try {
       await saveReading(db, reading);
-      await saveWhatWasTold();
+      await saveOfflineChanges();
       const held = await lead();
       if (!held) return;
-      void keepFirewall();
-      await lookTogether(now, held);
+      void syncFirewall();
+      await evaluateAsLeader(now, held);
     } catch (error) {
-      if (isDatabaseUnavailable(error) && fence) return lookAlone(now);
+      if (isDatabaseUnavailable(error) && fence) return evaluateOffline(now);
       throw error;
     }
   };
@@ -237,7 +237,7 @@ export const openWatch = (deps: WatchDeps) => {
   let running: Promise<void> | undefined;
   // Evaluations never overlap. During a database outage one can take longer than the interval.
   const round = async (): Promise<void> => {
-    running ??= lookOnce()
+    running ??= runRound()
       .catch((error: unknown) => log.error({ err: error }, 'alert evaluation failed; will retry'))
       .finally(() => {
         running = undefined;

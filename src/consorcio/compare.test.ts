@@ -39,17 +39,21 @@ const baseWith = (plans: readonly Plan[], quotas: readonly Quota[]): ConsorcioDa
 });
 const quotas = Array.from({ length: 10 }, (_, at) => ({ ...quota, numero: at + 1 }));
 const old = baseWith([plan], quotas);
-const ask = (current: ConsorcioDatabase, most = 100) =>
-  compareDatabases(old, current, { quotas: most, today: '2026-12-18' });
+const compare = (current: ConsorcioDatabase, limit = 100) =>
+  compareDatabases(old, current, { quotas: limit, today: '2026-12-18' });
 
 it('finds no differences between equal databases, and respects the limit on quotas', async () => {
-  expect(await ask(baseWith([plan], quotas), 3)).toEqual({ simulations: 1, quotas: 3, differences: [] });
+  expect(await compare(baseWith([plan], quotas), 3)).toEqual({ simulations: 1, quotas: 3, differences: [] });
 });
 
 it('detects a one-cent difference, a missing plan, a new plan and a missing quota', async () => {
   const dearer = { ...plan, credito: plan.credito + 1n };
   const questions = async (current: ConsorcioDatabase) =>
-    (await ask(current)).differences.map(({ question, ...answer }) => [question, !!answer.old, !!answer.new]);
+    (await compare(current)).differences.map(({ question, ...answer }) => [
+      question,
+      !!answer.old,
+      !!answer.new,
+    ]);
   expect(await questions(baseWith([dearer], quotas))).toEqual([
     ['simulation of Casa in group A1', true, true],
   ]);

@@ -49,8 +49,8 @@ const quotasOf = async (
 const countOf = (keys: readonly QuotaKey[]): Answers => new Map([['number of quotas', String(keys.length)]]);
 
 /** Returns an evenly spaced sample of at most `limit` keys. */
-const spread = (keys: readonly QuotaKey[], most: number): QuotaKey[] => {
-  const step = Math.max(1, Math.ceil(keys.length / most));
+const spread = (keys: readonly QuotaKey[], limit: number): QuotaKey[] => {
+  const step = Math.max(1, Math.ceil(keys.length / limit));
   return keys.filter((_, at) => at % step === 0);
 };
 

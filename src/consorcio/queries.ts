@@ -8,9 +8,9 @@ import { type Bid, planView, simulate } from './simulate.ts';
 
 export const listPlans = async (
   base: ConsorcioDatabase,
-  { limit, ...wish }: PlanCriteria & { limit: number },
+  { limit, ...criteria }: PlanCriteria & { limit: number },
 ) => ({
-  items: plansFor(await base.plans(), wish)
+  items: plansFor(await base.plans(), criteria)
     .slice(0, limit)
     .map(planView),
 });
@@ -26,10 +26,10 @@ type SimulationRequest = PlanCriteria & {
  */
 export const simulateFor = async (
   base: ConsorcioDatabase,
-  { reajusteAnual, lance, ...wish }: SimulationRequest,
+  { reajusteAnual, lance, ...criteria }: SimulationRequest,
 ) => {
   const [plans, months] = await Promise.all([base.plans(), base.indexMonths()]);
-  const [best] = plansFor(plans, wish);
+  const [best] = plansFor(plans, criteria);
   if (!best)
     throw new Problem(
       'not-found',

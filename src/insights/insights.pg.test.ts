@@ -14,7 +14,7 @@ afterAll(() => desk.close());
 
 type Figures = { total: object; reasons: object[]; byArea: { key: string }[]; items: object[] };
 
-const ask = async (path: string, as?: string): Promise<Figures> =>
+const getFigures = async (path: string, as?: string): Promise<Figures> =>
   (await desk.call<Figures>('GET', `/v1/insights/${path}`, as === undefined ? {} : { as })).body;
 
 describe('figures of the desk', () => {
@@ -23,16 +23,18 @@ describe('figures of the desk', () => {
     const refused = await desk.decide(orderOf('all_reserved'));
     expect([decided.status, refused.status]).toEqual(['completed', 'failed']);
     await exportNow(desk);
-    const mine = await ask('orders');
+    const mine = await getFigures('orders');
     expect(mine.total).toMatchObject({ orders: 2, quorum: 1, noQuorum: 1, quorumShare: 0.5 });
     expect(mine.reasons).toEqual([{ reason: refused.failureReason, orders: 1 }]);
     expect(mine.byArea).toMatchObject([{ key: 'CRD01' }]);
     const other = await desk.token('CRD02', 'orders:read');
-    expect((await ask('orders', other)).total).toMatchObject({ orders: 0 });
+    expect((await getFigures('orders', other)).total).toMatchObject({ orders: 0 });
     const denied = await desk.call('GET', '/v1/insights/orders?areaId=CRD01', { as: other });
     expect(denied.status).toBe(403);
-    expect((await ask('stages')).items).toMatchObject([{ stage: 'processing', count: 2 }]);
-    expect((await ask('adoption')).items).toMatchObject([{ areaId: 'CRD01', orders: 2, activeDays: 1 }]);
+    expect((await getFigures('stages')).items).toMatchObject([{ stage: 'processing', count: 2 }]);
+    expect((await getFigures('adoption')).items).toMatchObject([
+      { areaId: 'CRD01', orders: 2, activeDays: 1 },
+    ]);
   });
 
   it('serves the same figures through SQL to callers who may read the lake', async () => {
@@ -79,10 +81,12 @@ describe('figures of the desk', () => {
 
 it('counts partner calls with their cost, and loses none during a database outage', async () => {
   const { db, log } = desk.parts;
-  let away = true;
+  let isDown = true;
   const flaky = new Proxy(db, {
     get: (target, name) =>
-      name === 'query' && away ? () => Promise.reject(new Error('away')) : Reflect.get(target, name, target),
+      name === 'query' && isDown
+        ? () => Promise.reject(new Error('away'))
+        : Reflect.get(target, name, target),
   });
   const clock = (): Date => new Date('2026-01-05T02:00:00Z');
   const counter = openCallCounter({ db: flaky, clock, log, prices: { powers: 0.2 } });
@@ -91,9 +95,9 @@ it('counts partner calls with their cost, and loses none during a database outag
     counter.count({ partner: 'powers', outcome: 'ok', milliseconds, account });
   counter.count({ partner: 'people', outcome: 'timeout', milliseconds: 2_000, account: undefined });
   await counter.close();
-  away = false;
+  isDown = false;
   await counter.close();
-  const found = await ask('partners?from=2026-01-04&to=2026-01-04');
+  const found = await getFigures('partners?from=2026-01-04&to=2026-01-04');
   expect(found.items).toEqual([
     {
       partner: 'powers',

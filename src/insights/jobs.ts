@@ -26,7 +26,7 @@ export const insightQueues: readonly Queue<object>[] = [exportQueue];
  * How long one job polls for changes, and at what interval. A separate job every few seconds would only fill
  * the queue.
  */
-const lookForMs = 50_000;
+const pollForMs = 50_000;
 const pollIntervalMs = 10_000;
 
 export type InsightWorkDeps = {
@@ -71,12 +71,12 @@ export const workOnInsights = async ({
     };
   };
   await jobs.work(exportQueue, 1, async () => {
-    const end = performance.now() + lookForMs;
+    const end = performance.now() + pollForMs;
     while (!stopping.signal.aborted && performance.now() < end) {
       if (deps === undefined || (await hasPendingChanges(db))) {
         deps ??= await open();
         if (deps.lake.catalog.alone) return;
-        await follow(deps, log);
+        await exportOnce(deps, log);
       }
       await sleep(pollIntervalMs, undefined, { signal: stopping.signal }).catch(() => {});
     }
@@ -85,7 +85,7 @@ export const workOnInsights = async ({
   return { stop: () => stopping.abort(), close: async () => lake?.close() };
 };
 
-const follow = async (deps: ExportDeskDeps, log: Log): Promise<void> => {
+const exportOnce = async (deps: ExportDeskDeps, log: Log): Promise<void> => {
   try {
     const changes = await exportDeskChanges(deps);
     if (changes) log.info({ changes }, 'order changes exported to the lake');

@@ -18,9 +18,9 @@ const timePart = (millis: number): string => {
  * later.
  */
 export const newId = (prefix: string, now: Date): string => {
-  const chance = randomBytes(16);
+  const random = randomBytes(16);
   let text = '';
-  for (const byte of chance) text += alphabet.charAt(byte & 31);
+  for (const byte of random) text += alphabet.charAt(byte & 31);
   return `${prefix}_${timePart(now.getTime())}${text}`;
 };
 

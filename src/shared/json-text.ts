@@ -220,12 +220,12 @@ const readString = (reader: Reader): string => {
  * that copies would take most of a large input's memory.
  */
 const sameString = ({ text, strings }: Reader, start: number, end: number): string => {
-  const place =
+  const slot =
     ((end - start) * 31 + text.charCodeAt(end - 1) * 17 + text.charCodeAt(Math.max(start, end - 2))) & 1023;
-  const known = strings[place];
+  const known = strings[slot];
   if (known !== undefined && known.length === end - start && text.startsWith(known, start)) return known;
   const read = text.slice(start, end);
-  strings[place] = read;
+  strings[slot] = read;
   return read;
 };
 

@@ -23,7 +23,7 @@ export const headline = ({ begun, ended, reason }: Notice): string => {
   return `[${state}] ${summaryOf(first)}${others}${late}`;
 };
 
-const most = 20;
+const maxParagraphs = 20;
 
 /** Formats one paragraph per alert, with firing alerts before resolved ones. */
 export const paragraphs = ({ begun, ended }: Notice): string[] => {
@@ -37,5 +37,7 @@ export const paragraphs = ({ begun, ended }: Notice): string[] => {
     ),
     ...ended.map((alert) => `Resolvido: ${summaryOf(alert)}`),
   ];
-  return all.length > most ? [...all.slice(0, most), `E mais ${all.length - most}.`] : all;
+  return all.length > maxParagraphs
+    ? [...all.slice(0, maxParagraphs), `E mais ${all.length - maxParagraphs}.`]
+    : all;
 };

@@ -34,8 +34,8 @@ const overRange = (name: string, { rangeMs, offsetMs, select }: Selector): Vecto
       const to = moment.ms - offsetMs;
       const range = { from: to - (rangeMs ?? 0), to };
       return select(moment).flatMap(({ labels, points }) => {
-        const told = valuePoints(points);
-        const value = told.length > 0 ? overTime[name]?.(told, range) : undefined;
+        const values = valuePoints(points);
+        const value = values.length > 0 ? overTime[name]?.(values, range) : undefined;
         return value === undefined ? [] : [{ labels: labelsOf(labels), value }];
       });
     },

@@ -26,12 +26,12 @@ export const histogramQuantile = (quantile: number, samples: readonly Sample[]):
  * bucket.
  */
 const monotonic = (buckets: readonly Bucket[]): Bucket[] => {
-  let most = 0;
+  let maxCount = 0;
   return buckets
     .toSorted((one, next) => one.bound - next.bound)
     .map(({ bound, count }) => {
-      most = Math.max(most, count);
-      return { bound, count: most };
+      maxCount = Math.max(maxCount, count);
+      return { bound, count: maxCount };
     });
 };
 

@@ -42,7 +42,7 @@ const alertOf = (name: string, labels: Record<string, string> = {}, change: Part
 });
 
 /** Runs an evaluation at each of the given minutes, and returns who was notified, when and why. */
-const toldAt = (
+const notifiedAt = (
   minutes: readonly number[],
   alertsAt: (minute: number) => Alert[],
   { silences = [], from = morning }: { silences?: Silence[]; from?: number } = {},
@@ -60,7 +60,7 @@ const toldAt = (
 describe('notification routing', () => {
   it('notifies once, escalates after 15 minutes and repeats after an hour', () => {
     const alert = alertOf('PartnerAway');
-    expect(toldAt([0, 1, 14, 15, 30, 60, 61], () => [alert])).toEqual([
+    expect(notifiedAt([0, 1, 14, 15, 30, 60, 61], () => [alert])).toEqual([
       '0 renata new 1',
       '15 chefe escalated 1',
       '60 renata again 1',
@@ -71,7 +71,7 @@ describe('notification routing', () => {
     const alert = alertOf('PartnerAway');
     const taken = { ...alert, acknowledged: { by: 'renata', at: new Date(morning) } };
     const over: Alert = { ...taken, state: 'resolved', resolvedAt: new Date(morning) };
-    expect(toldAt([0, 5, 20, 70, 71, 72], (at) => [at < 5 ? alert : at < 71 ? taken : over])).toEqual([
+    expect(notifiedAt([0, 5, 20, 70, 71, 72], (at) => [at < 5 ? alert : at < 71 ? taken : over])).toEqual([
       '0 renata new 1',
       '71 renata ended 1',
     ]);
@@ -79,7 +79,7 @@ describe('notification routing', () => {
 
   it('groups alerts of one name into one message, at most once a minute', () => {
     const alerts = Array.from({ length: 5 }, (_, index) => alertOf('PartnerAway', { partner: `p${index}` }));
-    expect(toldAt([0, 0.5, 1, 2], (at) => alerts.slice(0, at === 0 ? 3 : 5))).toEqual([
+    expect(notifiedAt([0, 0.5, 1, 2], (at) => alerts.slice(0, at === 0 ? 3 : 5))).toEqual([
       '0 renata new 3',
       '1 renata new 2',
     ]);
@@ -110,12 +110,12 @@ describe('notification routing', () => {
   it('rotates the on-call receiver weekly', () => {
     const alert = alertOf('PartnerAway');
     const week = 7 * 24 * 60;
-    expect(toldAt([0], () => [alert], { from: morning + week * minute })).toEqual(['0 jorge new 1']);
+    expect(notifiedAt([0], () => [alert], { from: morning + week * minute })).toEqual(['0 jorge new 1']);
   });
 
   it("notifies when a route's hours start, also of alerts that fired earlier", () => {
     const alert = alertOf('QuorumRateFell', { area: 'RUR01', severity: 'info' }, { severity: 'info' });
-    expect(toldAt([-61, -60, 0], () => [alert])).toEqual(['-60 rural new 1']);
+    expect(notifiedAt([-61, -60, 0], () => [alert])).toEqual(['-60 rural new 1']);
   });
 });
 
@@ -133,7 +133,7 @@ describe('notification suppression', () => {
       from: new Date(morning),
       until: new Date(morning + 10 * minute),
     };
-    expect(toldAt([0, 9, 10], () => [powers, people], { silences: [silence] })).toEqual([
+    expect(notifiedAt([0, 9, 10], () => [powers, people], { silences: [silence] })).toEqual([
       '0 renata new 1',
       '10 renata new 1',
     ]);
@@ -143,9 +143,9 @@ describe('notification suppression', () => {
     const cause = alertOf('PartnerAway', { partner: 'powers' });
     const follows = alertOf('OrdersWait', { partner: 'powers' });
     const other = alertOf('OrdersWait', { partner: 'people' });
-    expect(toldAt([0], () => [cause, follows, other])).toEqual(['0 renata new 1', '0 renata new 1']);
+    expect(notifiedAt([0], () => [cause, follows, other])).toEqual(['0 renata new 1', '0 renata new 1']);
     const without = [alertOf('PartnerAway'), alertOf('OrdersWait')];
-    expect(toldAt([0], () => without)).toEqual(['0 renata new 1', '0 renata new 1']);
+    expect(notifiedAt([0], () => without)).toEqual(['0 renata new 1', '0 renata new 1']);
   });
 });
 

@@ -24,7 +24,7 @@ export const openEvaluation = (
     rules.flatMap((rule) => {
       const before = known.filter(({ name }) => name === rule.name);
       try {
-        return ask(rule, moment, before, goneSince);
+        return evaluateRule(rule, moment, before, goneSince);
       } catch (error) {
         failed(rule.name, error);
         return before;
@@ -32,7 +32,7 @@ export const openEvaluation = (
     });
 };
 
-const ask = (
+const evaluateRule = (
   rule: Rule,
   moment: EvaluationContext,
   before: readonly ActiveAlert[],
@@ -42,11 +42,11 @@ const ask = (
   const found = new Map<string, ActiveAlert>();
   for (const { labels, value } of rule.query.at(moment)) {
     const sample = { labels: unnamed(labels), value };
-    const told = { name: rule.name, labels: { ...sample.labels, ...fillAll(rule.labels, sample) } };
-    const key = activeAlertKey(told);
+    const identity = { name: rule.name, labels: { ...sample.labels, ...fillAll(rule.labels, sample) } };
+    const key = activeAlertKey(identity);
     const since = known.get(key)?.since ?? new Date(moment.ms);
     const firing = known.get(key)?.firing === true || moment.ms - since.getTime() >= rule.forMs;
-    found.set(key, { ...told, annotations: fillAll(rule.annotations, sample), since, firing });
+    found.set(key, { ...identity, annotations: fillAll(rule.annotations, sample), since, firing });
     goneSince.delete(key);
   }
   for (const [key, trouble] of known) {

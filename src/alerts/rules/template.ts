@@ -57,8 +57,8 @@ export const templateOf = (text: string): Template => {
     text.replaceAll(action, (_, inner: string) => {
       const [, label, format, withComma] = known.exec(inner) ?? [];
       if (label !== undefined) return labels[label] ?? '';
-      const told = (format === undefined ? String : (formats[format] ?? String))(value);
-      return withComma === undefined ? told : told.replaceAll('.', ',');
+      const formatted = (format === undefined ? String : (formats[format] ?? String))(value);
+      return withComma === undefined ? formatted : formatted.replaceAll('.', ',');
     });
 };
 

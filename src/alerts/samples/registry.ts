@@ -7,7 +7,7 @@ import type { Sample } from '../promql/values.ts';
  * Timeout for collecting a metric, so that one that queries an unavailable database does not delay the
  * others.
  */
-const longestMs = 4_000;
+const timeoutMs = 4_000;
 
 /** A metric value. A histogram's values also have a `metricName`, which the library's types omit. */
 type Value = {
@@ -31,7 +31,7 @@ export const readRegistry = async (
 ): Promise<Sample[]> => {
   const asked = new Set([...names.keys()].flatMap((name) => registered(metrics, name) ?? []));
   const late = new AbortController();
-  const deadline = sleep(longestMs, undefined, { signal: late.signal }).catch(() => undefined);
+  const deadline = sleep(timeoutMs, undefined, { signal: late.signal }).catch(() => undefined);
   const found = await Promise.all(
     [...asked].map((metric) => Promise.race([metric.get(), deadline]).catch(() => undefined)),
   );
@@ -41,8 +41,8 @@ export const readRegistry = async (
       const { labels, value } = each;
       const name = each.metricName ?? metric?.name ?? '';
       if (!names.has(name)) return [];
-      const told = Object.entries(labels).map(([label, text]) => [label, String(text)]);
-      return [{ labels: { service, ...Object.fromEntries(told), __name__: name }, value }];
+      const labelEntries = Object.entries(labels).map(([label, text]) => [label, String(text)]);
+      return [{ labels: { service, ...Object.fromEntries(labelEntries), __name__: name }, value }];
     }),
   );
 };

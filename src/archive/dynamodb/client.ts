@@ -83,27 +83,27 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
     return mapping ? found.map((item) => asOrder(item, mapping)).filter((order) => order !== null) : found;
   };
   const pageOf = (
-    answer: Pick<QueryCommandOutput, 'Items' | 'LastEvaluatedKey' | 'ConsumedCapacity'>,
+    response: Pick<QueryCommandOutput, 'Items' | 'LastEvaluatedKey' | 'ConsumedCapacity'>,
   ): Page => ({
-    items: itemsOf(answer.Items),
-    next: answer.LastEvaluatedKey as unknown as PagePosition | undefined,
-    units: unitsOf(answer.ConsumedCapacity),
+    items: itemsOf(response.Items),
+    next: response.LastEvaluatedKey as unknown as PagePosition | undefined,
+    units: unitsOf(response.ConsumedCapacity),
   });
   const get = async (ids: readonly string[]): Promise<Page> => {
     const items: Item[] = [];
     let units = 0;
     let keys = ids.map(keyFor);
     while (keys.length > 0) {
-      const answer = await client.send(
+      const response = await client.send(
         new BatchGetItemCommand({
           RequestItems: { [TableName]: { Keys: keys, ConsistentRead: true } },
           ReturnConsumedCapacity: 'TOTAL',
         }),
       );
-      const found = itemsOf(answer.Responses?.[TableName]);
+      const found = itemsOf(response.Responses?.[TableName]);
       items.push(...found);
-      units += answer.ConsumedCapacity?.[0]?.CapacityUnits ?? found.length;
-      const left = answer.UnprocessedKeys?.[TableName]?.Keys ?? [];
+      units += response.ConsumedCapacity?.[0]?.CapacityUnits ?? found.length;
+      const left = response.UnprocessedKeys?.[TableName]?.Keys ?? [];
       // A response with no items and with unprocessed keys means that the read was throttled.
       if (found.length === 0 && left.length > 0)
         throw new ThrottledError(`reads of ${TableName} are throttled`);
@@ -112,7 +112,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
     return { items, units };
   };
   const getOne = async (id: string): Promise<{ item?: Item; units: number }> => {
-    const answer = await client.send(
+    const response = await client.send(
       new GetItemCommand({
         TableName,
         Key: keyFor(id),
@@ -120,8 +120,8 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
         ReturnConsumedCapacity: 'TOTAL',
       }),
     );
-    const [item] = itemsOf(answer.Item ? [answer.Item] : []);
-    return { item, units: unitsOf(answer.ConsumedCapacity) };
+    const [item] = itemsOf(response.Item ? [response.Item] : []);
+    return { item, units: unitsOf(response.ConsumedCapacity) };
   };
   const table: OrdersTable = {
     describe: () => known(() => describe(client, TableName, mapping)),
@@ -130,7 +130,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
     remove: (orderId, { expression, names, values }) =>
       known(async () => {
         try {
-          const answer = await client.send(
+          const response = await client.send(
             new DeleteItemCommand({
               TableName,
               Key: keyFor(orderId),
@@ -141,10 +141,10 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
               ReturnConsumedCapacity: 'TOTAL',
             }),
           );
-          const [old] = itemsOf(answer.Attributes ? [answer.Attributes] : []);
+          const [old] = itemsOf(response.Attributes ? [response.Attributes] : []);
           if (!old)
             throw new OrdersTableError(`${TableName} deleted an order but did not return the deleted item`);
-          return { outcome: 'removed', old, units: unitsOf(answer.ConsumedCapacity, 1) };
+          return { outcome: 'removed', old, units: unitsOf(response.ConsumedCapacity, 1) };
         } catch (error) {
           if (!(error instanceof ConditionalCheckFailedException)) throw error;
           const { item, units } = await getOne(orderId);
@@ -156,7 +156,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
     put: (item) =>
       known(async () => {
         try {
-          const answer = await client.send(
+          const response = await client.send(
             new PutItemCommand({
               TableName,
               Item: wire(storedItem(item)),
@@ -165,7 +165,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
               ReturnConsumedCapacity: 'TOTAL',
             }),
           );
-          return { outcome: 'put', units: unitsOf(answer.ConsumedCapacity, 1) };
+          return { outcome: 'put', units: unitsOf(response.ConsumedCapacity, 1) };
         } catch (error) {
           if (!(error instanceof ConditionalCheckFailedException)) throw error;
           const found = await getOne(textOf(item.ordem_id) ?? '');

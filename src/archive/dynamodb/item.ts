@@ -87,8 +87,8 @@ export const mark = '_original';
 export const storedItem = (item: Item): Item => (item[mark] === undefined ? item : storedMap(item));
 
 const storedMap = (map: Attributes): Attributes => {
-  const said = map[mark];
-  const { nomes, novos }: Attributes = said !== undefined && 'M' in said ? said.M : {};
+  const renames = map[mark];
+  const { nomes, novos }: Attributes = renames !== undefined && 'M' in renames ? renames.M : {};
   if (!nomes || !('M' in nomes) || !novos || !('L' in novos)) return map;
   const added = new Set([mark, ...novos.L.map(textOf)]);
   const stored: Record<string, AttributeValue> = {};

@@ -59,11 +59,11 @@ export const withRetries = (table: OrdersTable, pace: Pace, deps: RetryDeps = {}
     work: (turn: number) => Promise<T>,
     units: (result: T) => number,
   ): Promise<T> => {
-    for (let turn = 1; ; turn++) {
+    for (let attempt = 1; ; attempt++) {
       signal?.throwIfAborted();
       await meter.wait();
       try {
-        const result = await work(turn);
+        const result = await work(attempt);
         meter.spent(units(result));
         return result;
       } catch (error) {
@@ -74,10 +74,10 @@ export const withRetries = (table: OrdersTable, pace: Pace, deps: RetryDeps = {}
           );
         const again = isThrottled || (error instanceof OrdersTableError && error.transient);
         if (!again) throw error;
-        if (turn >= tries) {
+        if (attempt >= tries) {
           throw isThrottled ? new OrdersTableError(`${error.message} (${tries} attempts)`, error) : error;
         }
-        await sleep(random() * Math.min(10_000, 50 * 2 ** turn));
+        await sleep(random() * Math.min(10_000, 50 * 2 ** attempt));
       }
     }
   };
@@ -89,9 +89,9 @@ export const withRetries = (table: OrdersTable, pace: Pace, deps: RetryDeps = {}
     remove: (orderId, condition) =>
       call(
         writes,
-        async (turn) => {
+        async (attempt) => {
           const removal = await table.remove(orderId, condition);
-          return removal.outcome === 'absent' && turn > 1 ? { ...removal, repeated: true } : removal;
+          return removal.outcome === 'absent' && attempt > 1 ? { ...removal, repeated: true } : removal;
         },
         unitsOf,
       ),

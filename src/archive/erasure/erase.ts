@@ -83,7 +83,7 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
   withTools(deps, async (tools) => {
     const { lake, pool, clock } = deps;
     const basis = await loadTable(lake, archivedOrdersTable);
-    await requireProven(deps);
+    await requireVerifiedBatches(deps);
     const search = await findSubject(deps, basis, request);
     const { orders, mentioned } = search;
     const rules = await rulesByArea(pool);
@@ -116,7 +116,7 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     if (request.dryRun || retained.length > 0) {
       const outcome = request.dryRun ? 'dry run' : 'refused';
       const counts = { orders: orders.length, mentions: mentioned.length };
-      await note(pool, request, now, subjectKey(request.subject), { outcome, ...counts });
+      await auditErasure(pool, request, now, subjectKey(request.subject), { outcome, ...counts });
       return none;
     }
     const changed = [...orders, ...cleaned];
@@ -171,7 +171,7 @@ const commitErasure = async (
       [erasureId, reference, mode, by, at, orders, files.length, reports, JSON.stringify(mentions)],
     );
     const detail = { orders, files: files.length, reports: reports.length, mentions: mentions.length };
-    await note(tx, request, at, erasureId, detail);
+    await auditErasure(tx, request, at, erasureId, detail);
   });
   return counts;
 };
@@ -183,7 +183,7 @@ export type Erased = Awaited<ReturnType<typeof erase>>;
  * rows. Batches committed after the erasure loaded its snapshot are safe, because their files are not
  * rewritten.
  */
-const requireProven = async ({ pool }: EraseDeps): Promise<void> => {
+const requireVerifiedBatches = async ({ pool }: EraseDeps): Promise<void> => {
   const { rows } = await pool.query<{ id: string; source: string }>(
     `SELECT batch_id AS id, source FROM archive_batches WHERE state = 'committed' LIMIT 1`,
   );
@@ -196,7 +196,7 @@ const requireProven = async ({ pool }: EraseDeps): Promise<void> => {
 };
 
 /** Records an erasure request in the audit trail, even if it changed nothing. */
-const note = (
+const auditErasure = (
   db: Db,
   { by, mode, reference }: EraseRequest,
   at: Date,

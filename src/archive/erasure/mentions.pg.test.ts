@@ -69,7 +69,7 @@ describe('an erasure', () => {
     await transaction(database.pool, (tx) =>
       changeArea(tx, 'CAMB1', { retentionMonths: 240 }, { by: 'ana', now: new Date() }),
     );
-    const told = (outcome: string) => [
+    const expectedMentions = (outcome: string) => [
       { orderId: 'cita', areaId: 'CRD01', where: 'metadados.nota', kind: 'cpf', outcome },
       {
         orderId: 'numero',
@@ -89,14 +89,14 @@ describe('an erasure', () => {
     const byOrder = (list: readonly { orderId: string }[]) =>
       [...list].sort((one, other) => (one.orderId < other.orderId ? -1 : 1));
     const dry = await erase(deps(), request({ dryRun: true }));
-    expect(byOrder(dry.mentions)).toEqual(told('found'));
+    expect(byOrder(dry.mentions)).toEqual(expectedMentions('found'));
     // A person without a participant entry is found by the identifiers given in the request.
     const known = [parseIdentifier('529.982.247-25')].flatMap((one) => one ?? []);
     const given = await erase(deps(), request({ subject: { clientId: 'joana' }, known, dryRun: true }));
     expect(given).toMatchObject({ found: [], mentions: [{ orderId: 'outra', where: 'metadados.nota' }] });
     const kept = await makeReceipt({ db: database.pool, lake: archive.lake }, { orderId: 'outra' });
     const done = await erase(deps(), request());
-    expect(byOrder(done.mentions)).toEqual(told('replaced'));
+    expect(byOrder(done.mentions)).toEqual(expectedMentions('replaced'));
     const rows = await archive.rows();
     expect(rows.every((row) => itemHash(itemOf(row)) === row.hash_versao)).toBe(true);
     expect(rows.find((row) => row.ordem_id === 'cita')?.metadados_ordem).toContain(
@@ -109,7 +109,7 @@ describe('an erasure', () => {
       /not in the archive/,
     );
     const { rows: register } = await database.pool.query('SELECT mentions FROM archive_erasures');
-    expect(byOrder(register[0]?.mentions)).toEqual(told('replaced'));
+    expect(byOrder(register[0]?.mentions)).toEqual(expectedMentions('replaced'));
     expect(JSON.stringify(register)).not.toMatch(/456.?789/);
   });
 });

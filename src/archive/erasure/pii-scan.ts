@@ -38,9 +38,9 @@ const nationalDigits = (digits: string): string =>
  */
 export const identifiersOf = (item: Item, clientId: string): Identifier[] => {
   const found: Identifier[] = [];
-  const look = (value: AttributeValue, name: string): void => {
-    if ('M' in value) for (const key of Object.keys(value.M)) look(value.M[key] as AttributeValue, key);
-    if ('L' in value) for (const each of value.L) look(each, name);
+  const visit = (value: AttributeValue, name: string): void => {
+    if ('M' in value) for (const key of Object.keys(value.M)) visit(value.M[key] as AttributeValue, key);
+    if ('L' in value) for (const each of value.L) visit(each, name);
     const texts = 'S' in value ? [value.S] : 'SS' in value ? value.SS : 'N' in value ? [value.N] : [];
     for (const text of texts) {
       const identifier = parseIdentifier(text);
@@ -50,7 +50,7 @@ export const identifiersOf = (item: Item, clientId: string): Identifier[] => {
   const { participantes } = item;
   const entries = participantes === undefined ? [] : 'L' in participantes ? participantes.L : [participantes];
   for (const entry of entries)
-    if ('M' in entry && textOf(entry.M.cliente_participante_id) === clientId) look(entry, '');
+    if ('M' in entry && textOf(entry.M.cliente_participante_id) === clientId) visit(entry, '');
   return found;
 };
 
@@ -114,12 +114,12 @@ const mentionsIn = (
   const note = (text: string, where: string, isNumber = false): void => {
     for (const kind of kindsIn(text)) found.push({ where, kind, isNumber });
   };
-  const look = (value: AttributeValue, where: string): void => {
+  const visit = (value: AttributeValue, where: string): void => {
     if ('S' in value) note(value.S, where);
     else if ('SS' in value) for (const text of value.SS) note(text, where);
     else if ('N' in value) note(value.N, where, true);
     else if ('NS' in value) for (const text of value.NS) note(text, where, true);
-    else if ('L' in value) for (const [at, each] of value.L.entries()) look(each, `${where}.${at}`);
+    else if ('L' in value) for (const [at, each] of value.L.entries()) visit(each, `${where}.${at}`);
     else if ('M' in value) found.push(...mentionsIn(value.M, kindsIn, `${where}.`));
   };
   for (const name of Object.keys(map)) {
@@ -127,7 +127,7 @@ const mentionsIn = (
     const isPerson = kindsIn(name).length > 0;
     const where = `${path}${isPerson ? '*' : name}`;
     if (isPerson) note(name, where);
-    look(map[name] as AttributeValue, where);
+    visit(map[name] as AttributeValue, where);
   }
   return found;
 };

@@ -149,11 +149,11 @@ export const knownVersions = async (
   if (orderIds.length === 0) return { versions, keptUntil: new Map() };
   // Send the ids as one JSON string; the driver would quote an array element by element.
   const ids = [JSON.stringify(orderIds)];
-  const asked = db.query<{ ordem_id: string; keep_until: Date }>(
+  const restoresQuery = db.query<{ ordem_id: string; keep_until: Date }>(
     `SELECT ordem_id, keep_until FROM archive_restores WHERE ordem_id = ANY (${listed})`,
     ids,
   );
-  asked.catch(() => {});
+  restoresQuery.catch(() => {});
   const found = await db.query<KnownVersion & { orderId: string }>(
     `SELECT ordem_id AS "orderId", batch_id AS "batchId", position, encode(version_hash, 'hex') AS hash, outcome, source
      FROM archive_receipts JOIN archive_batches USING (batch_id) WHERE ordem_id = ANY (${listed})`,
@@ -162,6 +162,6 @@ export const knownVersions = async (
   for (const { orderId, ...version } of found.rows) {
     versions.set(orderId, [...(versions.get(orderId) ?? []), version]);
   }
-  const kept = await asked;
+  const kept = await restoresQuery;
   return { versions, keptUntil: new Map(kept.rows.map((row) => [row.ordem_id, row.keep_until])) };
 };

@@ -57,22 +57,22 @@ export const archiveWindow = async (context: RunContext, stages: readonly Stage[
   const [first] = stages;
   if (!first) return;
   const intervalId = await queues.commit(() => transaction(deps.pool, (tx) => startWindow(tx, run, first)));
-  await settleWindow(context, intervalId, async () => {
-    let proving: Promise<void> = Promise.resolve();
+  await runInterval(context, intervalId, async () => {
+    let verifying: Promise<void> = Promise.resolve();
     try {
       for (const stage of stages) {
         context.signal.throwIfAborted();
         const batchId = await commitStage(context, intervalId, stage);
-        const former = proving;
-        proving = proveBatch(context, batchId);
-        proving.catch(() => {});
+        const former = verifying;
+        verifying = verifyAndPublish(context, batchId);
+        verifying.catch(() => {});
         await deps.failpoint?.('ahead-commit');
         await former;
       }
-      await proving;
+      await verifying;
     } finally {
       // Wait for the last verification even if an earlier batch failed, so that no work outlives the window.
-      await proving.catch(() => {});
+      await verifying.catch(() => {});
     }
   });
   for (const batch of await dueForRemoval(context, intervalId))
@@ -80,7 +80,7 @@ export const archiveWindow = async (context: RunContext, stages: readonly Stage[
 };
 
 /** Runs `work` for a ledger interval, and marks the interval as done or failed. */
-const settleWindow = async (
+const runInterval = async (
   { deps, run }: RunContext,
   id: string,
   work: () => Promise<void>,
@@ -161,7 +161,7 @@ const requireBatch = async ({ deps }: RunContext, batchId: string): Promise<Batc
  * Verifies a committed batch by reading it back, then signs and publishes its Merkle root. Reverts the commit
  * if verification fails.
  */
-const proveBatch = async (context: RunContext, batchId: string): Promise<void> => {
+const verifyAndPublish = async (context: RunContext, batchId: string): Promise<void> => {
   const { deps, run, counts } = context;
   const { lake, pool, keys } = deps;
   const batch = await requireBatch(context, batchId);
@@ -250,7 +250,7 @@ export const resumeBatch = async (
     const interval = await ledger.readInterval(deps.pool, intervalId);
     if (!interval) throw new Error(`batch ${batchId} refers to interval ${intervalId}, which does not exist`);
     const id = await transaction(deps.pool, (tx) => restartWindow(tx, run, interval));
-    await settleWindow(context, id, () => proveBatch(context, batchId));
+    await runInterval(context, id, () => verifyAndPublish(context, batchId));
   }
   const now = await requireBatch(context, batchId);
   if (mayRemove(now, deps.clock())) await removeBatch(context, now);

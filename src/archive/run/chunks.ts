@@ -75,7 +75,7 @@ const inChunks = async (
   const sink = openSink(context, cutoff, folder);
   // Full chunks give large files, but a quarter-full chunk is started early if the CPUs would otherwise be
   // idle.
-  const least = deps.limits.chunkOrders / 4;
+  const minChunkOrders = deps.limits.chunkOrders / 4;
   let isArchiving = false;
   let inWork: Promise<void> = Promise.resolve();
   const handOver = async (position?: ScanPosition): Promise<void> => {
@@ -93,7 +93,7 @@ const inChunks = async (
       deps.report?.selected?.(counts.read, sink.due());
       if (isArchiving) await deps.failpoint?.('ahead-select');
       failed.signal.throwIfAborted();
-      if (sink.isFull() || (!isArchiving && sink.staged() >= least)) await handOver(position);
+      if (sink.isFull() || (!isArchiving && sink.staged() >= minChunkOrders)) await handOver(position);
     }
     await handOver();
     await inWork;

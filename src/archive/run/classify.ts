@@ -38,11 +38,11 @@ export const classifyOrders = async (
     return { item, id, dueness: isStorableText(id) ? eligibilityOf(item, cutoff(item)) : 'unfit' };
   });
   // Start the query now and await it after hashing, so that the database works in parallel.
-  const asked = knownVersions(
+  const knownQuery = knownVersions(
     pool,
     read.flatMap(({ id, dueness }) => (dueness === 'due' ? [id] : [])),
   );
-  asked.catch(() => {});
+  knownQuery.catch(() => {});
   // Yield to the event loop, so that the pool can hand out a connection and send the queries before hashing
   // starts.
   await setImmediate();
@@ -51,7 +51,7 @@ export const classifyOrders = async (
       ? { item, id, hash: itemHash(item), row: rowOrError(item) }
       : { item, id, hash: null, dueness },
   );
-  const known = await asked;
+  const known = await knownQuery;
   return made.map((order): Classified => {
     const { item, id } = order;
     if (order.hash === null) {

@@ -75,7 +75,7 @@ const refusal = (message: string): ExpectedError =>
  * Minimum number of small files for compacting a partition that still receives orders, which limits how often
  * it is rewritten.
  */
-const payingFiles = 8;
+const minFilesToCompact = 8;
 const quietMs = 7 * 86_400_000;
 
 /**
@@ -100,7 +100,7 @@ export const compactArchive = (deps: MaintenanceDeps, request: CompactRequest): 
         worth: (files) => {
           const window = windows.get(partitionKey(files[0]?.partition ?? []));
           if (window?.isUnproven) return false;
-          return files.length >= (request.which === 'all' || window?.isQuiet ? 2 : payingFiles);
+          return files.length >= (request.which === 'all' || window?.isQuiet ? 2 : minFilesToCompact);
         },
         check: async (remove, add) => {
           await requireSameOrders(rebuilder, tools.lake, { remove, add });

@@ -36,7 +36,7 @@ export const selectVersions = async (db: Db, selection: RestoreSelection): Promi
     const { first, last } = tables.get(version.batchId) ?? {};
     return source === undefined || first === source || last === source;
   };
-  const isAsked = (version: ArchivedVersion): boolean =>
+  const isRequested = (version: ArchivedVersion): boolean =>
     (areaId === undefined || version.areaId === areaId) &&
     (month === undefined || version.month.getTime() === month.getTime());
   const firstTable = (version: ArchivedVersion): string => tables.get(version.batchId)?.first ?? '';
@@ -45,9 +45,9 @@ export const selectVersions = async (db: Db, selection: RestoreSelection): Promi
   for (const id of orderIds ?? (await archivedIds(db, selection))) {
     // A batch that was verified after `tables` was read is left to the next restore.
     const versions = (await versionsOf(db, id)).filter(({ batchId }) => tables.has(batchId));
-    const asked = versions.filter(isAsked);
-    const [newest] = asked;
-    const own = asked.find(isOwn);
+    const requested = versions.filter(isRequested);
+    const [newest] = requested;
+    const own = requested.find(isOwn);
     if (own) {
       // A copy that took over one batch also inherits the later versions from the original table.
       const latest = versions.find((each) => isOwn(each) || firstTable(each) === firstTable(own));

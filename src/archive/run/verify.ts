@@ -76,8 +76,9 @@ async function* batchRows(lake: Lake, batch: Batch): AsyncGenerator<ArchivedRow[
 const comparison = (batch: Batch, receipts: Receipts) => {
   const archivedAt = batch.archivedAt.getTime();
   const differences: Difference[] = [];
-  const places = new Map<string, number>();
-  for (const [place, orderId] of receipts.ids.entries()) if (orderId !== null) places.set(orderId, place);
+  const positions = new Map<string, number>();
+  for (const [position, orderId] of receipts.ids.entries())
+    if (orderId !== null) positions.set(orderId, position);
   const differ = (orderId: string, difference: string): void =>
     void differences.push({ orderId, difference });
   return {
@@ -85,19 +86,19 @@ const comparison = (batch: Batch, receipts: Receipts) => {
       const faults = new Map(rows.faults.map(({ at, fault }) => [at, fault]));
       for (const [at, orderId] of rows.ids.entries()) {
         if (rows.archivedAt[at] !== archivedAt) continue;
-        const place = places.get(orderId);
-        if (place === undefined) {
+        const position = positions.get(orderId);
+        if (position === undefined) {
           differ(orderId, 'the order is not in the batch, or appears twice');
           continue;
         }
-        places.delete(orderId);
+        positions.delete(orderId);
         const fault =
-          faults.get(at) ?? (isSameHash(rows.hashes, at, receipts.hashes, place) ? null : anotherHash);
+          faults.get(at) ?? (isSameHash(rows.hashes, at, receipts.hashes, position) ? null : anotherHash);
         if (fault !== null) differ(orderId, fault);
       }
     },
     end: (): readonly Difference[] => {
-      for (const orderId of places.keys()) differ(orderId, 'it cannot be read back');
+      for (const orderId of positions.keys()) differ(orderId, 'it cannot be read back');
       if (receipts.count !== batch.orders)
         differ(batch.batchId, `${receipts.count} receipts for ${batch.orders} orders`);
       return differences;
@@ -105,8 +106,14 @@ const comparison = (batch: Batch, receipts: Receipts) => {
   };
 };
 
-const isSameHash = (one: Uint8Array, at: number, other: Buffer, place: number): boolean =>
-  other.compare(one, at * hashBytes, (at + 1) * hashBytes, place * hashBytes, (place + 1) * hashBytes) === 0;
+const isSameHash = (one: Uint8Array, at: number, other: Buffer, position: number): boolean =>
+  other.compare(
+    one,
+    at * hashBytes,
+    (at + 1) * hashBytes,
+    position * hashBytes,
+    (position + 1) * hashBytes,
+  ) === 0;
 
 /**
  * Reads a committed batch back through the table's current metadata and a second Parquet reader. Rebuilds
@@ -175,8 +182,12 @@ export const publishRoot = async (
     if (found === signed) return { statement: found, publishedKey };
     // The keys may have been rotated since an earlier run crashed here, so compare the statement's content
     // rather than its signature.
-    const said = await readStatement(publicJwks(keys), found);
-    if (typeof said !== 'string' && said.root === statement.root && said.orders === statement.orders) {
+    const existing = await readStatement(publicJwks(keys), found);
+    if (
+      typeof existing !== 'string' &&
+      existing.root === statement.root &&
+      existing.orders === statement.orders
+    ) {
       return { statement: found, publishedKey };
     }
     throw new Error(

@@ -10,7 +10,7 @@ import { quotaParamsSchema, simulationBodySchema } from '../http-schema.ts';
 import { findQuota, simulateFor } from '../queries.ts';
 
 /** Opens the same consórcio database as the API; see `CONSORCIO_URL`. */
-const baseOf = async (context: CliContext): Promise<OpenedDatabase> =>
+const databaseOf = async (context: CliContext): Promise<OpenedDatabase> =>
   openDatabase(context.config().CONSORCIO_URL ?? addressOf(await context.postgres()));
 
 /** Converts an API problem into an expected command-line error. */
@@ -80,12 +80,14 @@ const simulationText = ({ parcela, reajuste, lance, ...plan }: Simulation): stri
 /** Implements `lastro consorcio simulate`. */
 export const simulateCommand = async (
   context: CliContext,
-  { lance, embutido, json, ...wish }: SimulateOptions,
+  { lance, embutido, json, ...criteria }: SimulateOptions,
 ): Promise<void> => {
   const bid =
     lance === undefined && embutido === undefined ? {} : { lance: { recursosProprios: lance, embutido } };
-  const request = parse(simulationBodySchema, { ...wish, ...bid });
-  const answer = await withOpened(baseOf(context), (base) => simulateFor(base, request).catch(asExpected));
+  const request = parse(simulationBodySchema, { ...criteria, ...bid });
+  const answer = await withOpened(databaseOf(context), (base) =>
+    simulateFor(base, request).catch(asExpected),
+  );
   await writeOutput(context, json, answer, simulationText(answer));
 };
 
@@ -93,7 +95,7 @@ export const simulateCommand = async (
 export const quotaCommand = async (context: CliContext, grupo: string, cota: string): Promise<void> => {
   const key = parse(quotaParamsSchema, { grupo, cota });
   const today = dayInBrazil(new Date());
-  const answer = await withOpened(baseOf(context), (base) =>
+  const answer = await withOpened(databaseOf(context), (base) =>
     findQuota(base, { ...key, today, documents: new Set() }).catch(asExpected),
   );
   await writeOutput(context, false, answer, JSON.stringify(answer, null, 2));
@@ -131,7 +133,7 @@ export const compareCommand = async (context: CliContext, options: CompareOption
       'The old database is not specified. Pass --old sqlserver://…, or set MIGRATE_SOURCE',
     );
   const found = await withOpened(Promise.resolve(openDatabase(address)), (old) =>
-    withOpened(options.new ? Promise.resolve(openDatabase(options.new)) : baseOf(context), (current) =>
+    withOpened(options.new ? Promise.resolve(openDatabase(options.new)) : databaseOf(context), (current) =>
       compareDatabases(old, current, { quotas, today: dayInBrazil(new Date()) }).catch(asExpected),
     ),
   );

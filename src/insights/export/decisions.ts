@@ -54,9 +54,9 @@ const openTable = async ({ pool, lake }: ExportDeps, { fence }: ExportLease): Pr
  * changes processed.
  * @throws TableConflictError if another writer rewrote the same files; the next export retries
  */
-export const exportDecisions = async (deps: ExportDeps, turn: ExportLease): Promise<number> => {
+export const exportDecisions = async (deps: ExportDeps, lease: ExportLease): Promise<number> => {
   const { pool, lake, session } = deps;
-  const table = await openTable(deps, turn);
+  const table = await openTable(deps, lease);
   const { rows } = await pool.query<{ sequencias: string[]; decisao_id: string; linha: string }>(changedSql, [
     batchSize,
   ]);
@@ -67,7 +67,7 @@ export const exportDecisions = async (deps: ExportDeps, turn: ExportLease): Prom
     columns: stagedColumns(currentSchema(table.metadata)),
     lines,
   });
-  turn.signal.throwIfAborted();
+  lease.signal.throwIfAborted();
   await using upsert = await openUpsert(deps, table, { key: ['decisao_id'], keys: 'decisoes', columns: [] });
   const change = await upsert.write({
     add: '(FROM decisoes WHERE area_id IS NOT NULL)',
@@ -75,7 +75,7 @@ export const exportDecisions = async (deps: ExportDeps, turn: ExportLease): Prom
     mergeSmallFiles: true,
   });
   const sequences = rows.flatMap(({ sequencias }) => sequencias);
-  await commit({ lake, pool }, { fence: turn.fence }, [{ ...change, forgetBounds: true }], async (tx) => {
+  await commit({ lake, pool }, { fence: lease.fence }, [{ ...change, forgetBounds: true }], async (tx) => {
     await tx.query('DELETE FROM decisoes_a_exportar WHERE sequencia = ANY ($1)', [sequences]);
   });
   return sequences.length;

@@ -29,22 +29,22 @@ export const exportDeskChanges = async ({
   requireTransactions(lake, 'the order desk export');
   const lease = { pool, name: runLease('export', 'desk'), holder: holderName('export'), signal };
   try {
-    return await withLease({ ...lease, ttlMs: runLeaseTtlMs }, async (turn) => {
+    return await withLease({ ...lease, ttlMs: runLeaseTtlMs }, async (held) => {
       const session = await openSession(lake, { threads: 1, temporaryParent: folder });
       try {
         const deps = { pool, lake, session, files };
-        await exportDimensions(deps, turn);
-        let taken = 0;
+        await exportDimensions(deps, held);
+        let exported = 0;
         for (const exportNext of [exportOrders, exportDecisions]) {
           // Only a full batch is followed by another. Under steady traffic the queue is never empty, and each batch is a commit.
-          for (let more = batchSize; more >= batchSize; taken += more) {
-            turn.signal.throwIfAborted();
-            more = await exportNext(deps, turn);
+          for (let more = batchSize; more >= batchSize; exported += more) {
+            held.signal.throwIfAborted();
+            more = await exportNext(deps, held);
           }
         }
-        await exportPartnerCalls(deps, turn);
+        await exportPartnerCalls(deps, held);
         await exportViews(deps);
-        return taken;
+        return exported;
       } finally {
         await session.close();
       }

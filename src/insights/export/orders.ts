@@ -87,15 +87,15 @@ const stagedColumns = {
  * totals and queue change in one transaction, so it is safe to kill and repeat.
  * @throws TableConflictError if another writer rewrote the same files; the next export retries
  */
-export const exportOrders = async (deps: ExportDeps, turn: ExportLease): Promise<number> => {
+export const exportOrders = async (deps: ExportDeps, lease: ExportLease): Promise<number> => {
   const { pool, session } = deps;
-  const tables = await openTables(deps, turn.fence);
+  const tables = await openTables(deps, lease.fence);
   const { rows } = await pool.query<ChangedRow>(changedSql, [batchSize]);
   if (rows.length === 0) return 0;
   const lines = rows.map(({ ordem }) => ordem);
   await stageJson(session, { table: 'mudadas', columns: stagedColumns, lines });
   await deps.reached?.('staged');
-  turn.signal.throwIfAborted();
+  lease.signal.throwIfAborted();
   const changed = { key: ['envelope_id'], keys: 'mudadas' };
   await using orders = await openUpsert(deps, tables.orders, changed);
   await using stages = await openUpsert(deps, tables.stages, changed);
@@ -114,7 +114,7 @@ export const exportOrders = async (deps: ExportDeps, turn: ExportLease): Promise
   };
   await deps.reached?.('written');
   const sequences = rows.flatMap(({ sequencias }) => sequencias);
-  await commit(deps, { fence: turn.fence }, changes, async (tx) => {
+  await commit(deps, { fence: lease.fence }, changes, async (tx) => {
     await addFigures(tx, 'ordens_por_dia', figures.orders);
     await addFigures(tx, 'etapas_por_dia', figures.stages);
     await tx.query('DELETE FROM envelopes_a_exportar WHERE sequencia = ANY ($1)', [sequences]);
@@ -172,32 +172,32 @@ const oldRows = ({ matched }: Upsert): string =>
   `(SELECT * EXCLUDE (${fileColumn}, ${rowColumn}) FROM ${matched})`;
 
 // An order deleted from the desk stays in the lake for the statistics, but without its requester.
-const newOrdersSql = (taken: string): string => `
+const newOrdersSql = (old: string): string => `
   CREATE OR REPLACE TABLE ordens_novas AS
   SELECT * EXCLUDE (etapas) FROM mudadas WHERE area_id IS NOT NULL
   UNION ALL BY NAME
-  SELECT * REPLACE (CAST(NULL AS VARCHAR) AS requisitante_id) FROM ${taken}
+  SELECT * REPLACE (CAST(NULL AS VARCHAR) AS requisitante_id) FROM ${old}
   WHERE envelope_id IN (SELECT envelope_id FROM mudadas WHERE area_id IS NULL)`;
 
-const newStagesSql = (taken: string): string => `
+const newStagesSql = (old: string): string => `
   CREATE OR REPLACE TABLE etapas_novas AS
   SELECT envelope_id, area_id, e.*, epoch_ms(e.fim) - epoch_ms(e.inicio) AS duracao_ms
   FROM (SELECT envelope_id, area_id, unnest(etapas) AS e FROM mudadas WHERE area_id IS NOT NULL)
   UNION ALL BY NAME
-  SELECT * FROM ${taken} WHERE envelope_id IN (SELECT envelope_id FROM mudadas WHERE area_id IS NULL)`;
+  SELECT * FROM ${old} WHERE envelope_id IN (SELECT envelope_id FROM mudadas WHERE area_id IS NULL)`;
 
 /** SQL for the change in the daily totals: the new rows' contribution minus that of the old rows. */
-const orderFiguresSql = (taken: string): string => `
+const orderFiguresSql = (old: string): string => `
   SELECT ${dayOf('data_criacao')} AS dia, area_id, plataforma_id, meio_assinatura_id, status_envelope,
     coalesce(motivo_falha, '') AS motivo_falha, sum(n) AS ordens,
     coalesce(sum(n) FILTER (coro_completo), 0) AS com_coro, coalesce(sum(n) FILTER (NOT coro_completo), 0) AS sem_coro
-  FROM (SELECT *, 1 AS n FROM ordens_novas UNION ALL BY NAME SELECT *, -1 AS n FROM ${taken})
+  FROM (SELECT *, 1 AS n FROM ordens_novas UNION ALL BY NAME SELECT *, -1 AS n FROM ${old})
   GROUP BY ALL HAVING sum(n) <> 0 OR sum(n) FILTER (coro_completo) <> 0 OR sum(n) FILTER (NOT coro_completo) <> 0`;
 
-const stageFiguresSql = (takenOrders: string, takenStages: string): string => `
+const stageFiguresSql = (oldOrders: string, oldStages: string): string => `
   SELECT dia, area_id, etapa, parceiro, ${stepSql('ms')} AS ate_ms, sum(n) AS etapas, sum(n * ms) AS duracao_ms
   FROM (SELECT *, 1 AS n FROM (${endedStages('ordens_novas', 'etapas_novas')})
-        UNION ALL BY NAME SELECT *, -1 AS n FROM (${endedStages(takenOrders, takenStages)}))
+        UNION ALL BY NAME SELECT *, -1 AS n FROM (${endedStages(oldOrders, oldStages)}))
   GROUP BY ALL HAVING sum(n) <> 0 OR sum(n * ms) <> 0`;
 
 const endedStages = (orders: string, stages: string): string => `

@@ -30,7 +30,7 @@ Examples:
   lastro backup list
   lastro backup verify`,
     )
-    .action(() => follow(context));
+    .action(() => streamToStore(context));
   backup
     .command('base')
     .description('take a base backup now, and delete those that BACKUP_KEEP_DAYS no longer needs')
@@ -72,7 +72,7 @@ Examples:
     .action((options: Json & { system?: string; timeline?: number }) => verify(context, options));
 };
 
-const follow = async ({ signal, stdout, stderr, config: configOf }: CliContext): Promise<void> => {
+const streamToStore = async ({ signal, stdout, stderr, config: configOf }: CliContext): Promise<void> => {
   const config = configOf();
   await withOpened(openBackupStore(config), ({ store }) =>
     streamWal({

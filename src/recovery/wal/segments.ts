@@ -90,10 +90,10 @@ export const planReplay = (
     }
     return undefined;
   };
-  const last = stored.reduce((most, { timeline: id, number }) => {
+  const last = stored.reduce((max, { timeline: id, number }) => {
     const end = begins[ids.indexOf(id) + 1];
     const leadsOn = ids.includes(id) && (end === undefined || number <= end);
-    return leadsOn && number > most ? number : most;
+    return leadsOn && number > max ? number : max;
   }, -1n);
   const segments: Segment[] = [];
   for (let number = from; ; number++) {

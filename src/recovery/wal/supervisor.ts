@@ -35,18 +35,18 @@ export type Step = 'wait' | 'go on' | undefined;
  * receiver is retried only after a minute, since each attempt delays orders by that timeout.
  */
 export const openSyncPolicy = (timeoutSeconds: number): ((now: ReceiverState, atSeconds: number) => Step) => {
-  let wellAt: number | undefined;
+  let healthyAt: number | undefined;
   let lastStored: string | null = null;
   let distrustedUntil = Number.NEGATIVE_INFINITY;
   return ({ waits, connected, behindBytes, stored }, at) => {
     const isNear = connected === true && behindBytes !== null && behindBytes <= nearBytes;
     if (!waits) return isNear && at >= distrustedUntil ? 'wait' : undefined;
-    const isWell = behindBytes !== null && (behindBytes === 0 || stored !== lastStored);
+    const isHealthy = behindBytes !== null && (behindBytes === 0 || stored !== lastStored);
     lastStored = stored;
-    if (isWell || wellAt === undefined) wellAt = at;
-    if (at - wellAt < timeoutSeconds) return undefined;
+    if (isHealthy || healthyAt === undefined) healthyAt = at;
+    if (at - healthyAt < timeoutSeconds) return undefined;
     if (connected) distrustedUntil = at + 60;
-    wellAt = undefined;
+    healthyAt = undefined;
     return 'go on';
   };
 };
@@ -71,7 +71,7 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
   const db = openPool({ url, max: 1, name: 'lastro-wal', statementSeconds: 10 });
   const decide = openSyncPolicy(timeoutSeconds);
   let isAlone = true;
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const { rows } = await db.query<ReceiverState & { mine: boolean }>(
       receiverStateSql([supervisorKey, receiverName]),
     );
@@ -100,9 +100,9 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
         : `the WAL receiver did not respond for ${timeoutSeconds} s, so orders are accepted without a second copy; check lastro backup`,
     );
   };
-  let looking = Promise.resolve();
+  let polling = Promise.resolve();
   const timer = setInterval(() => {
-    looking = looking.then(look).catch((error: unknown) => {
+    polling = polling.then(poll).catch((error: unknown) => {
       // Only a permission error ends supervision. Other errors, such as an outage, are retried at the next
       // poll.
       if (codeOf(error) !== '42501') return;
@@ -115,7 +115,7 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
   return {
     close: async () => {
       clearInterval(timer);
-      await looking;
+      await polling;
       await db.end();
     },
   };
