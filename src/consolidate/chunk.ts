@@ -1,4 +1,6 @@
-/** Splits a list into consecutive chunks that weigh at most `most`, or have a single item. */
+/**
+ * Splits a list into consecutive chunks that stay within the weight limit. A heavier item gets its own chunk.
+ */
 export function* chunkByWeight<T>(
   items: Iterable<T>,
   weigh: (item: T) => number,

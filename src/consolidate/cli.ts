@@ -15,12 +15,12 @@ export const loadConsolidateQuarantine = () => import('./commands/quarantine.ts'
 /** `lastro consolidate` */
 export const register: RegisterCommands = (program, context) => addConsolidate(program, context);
 
-/** Loads the work only when a command is called. */
+/** Imports the implementation lazily, when a command is called. */
 const load = (): Promise<typeof import('./commands/runs.ts')> => import('./commands/runs.ts');
 
 const tableOption = '--table <namespace.name>';
 
-/** What a run and a schedule of runs can be told alike. */
+/** Adds the options shared by a run and a schedule. */
 const runOptions = (command: Command): Command =>
   command
     .option(tableOption, 'target table; created if it does not exist')

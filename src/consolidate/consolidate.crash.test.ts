@@ -15,7 +15,7 @@ describe('killed at any named point and run again', () => {
     'a process killed with SIGKILL $point, time $nth',
     async ({ point, nth }) => {
       const { calm, stormy, feedback, killed } = await killedRun(7, point, nth);
-      // `before-feedback` is met once a run.
+      // `before-feedback` is reached only once per run.
       expect(killed).toBe(point !== 'before-feedback' || nth === 1);
       expect(stormy).toEqual(calm);
       expect(feedback.sent.toSorted()).toEqual(feedback.owed.toSorted());

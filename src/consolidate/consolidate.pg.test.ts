@@ -107,14 +107,14 @@ describe('formats', () => {
       't/partition=0/t+0+0000000013.json.gz': gzipSync('{\r\n "a": [1,\n2]\n}'),
       'x-1-5': gzipSync('{"b":1}\n{"b":2}\n'),
       'free.ndjson': '1\n"\u2028"\n',
-      // No line can hold this name as it is.
+      // This name must be escaped to fit on a line.
       'a\u0001b\nc"é%41.json': '{"c":1}',
       [`${'k'.repeat(200)}.json`]: '[]',
       'large.json': textOf(2_400_000),
       'broken.json.gz': gzipSync('{}').subarray(0, 12),
       'bad.json': bad,
       'document.json': textOf(2_600_000),
-      // More of it than is kept.
+      // Larger than the quarantine stores, so its content is truncated.
       'file.json': textOf(8_600_000),
       'bomb.json.gz': gzipSync(`"${' '.repeat(8_600_000)}"`),
     };
@@ -178,7 +178,7 @@ describe('links', () => {
     await writeFile(join(outside, 'a.json'), '"secret"');
     for (const key of ['file/a.json', 'folder/a.json', 'stays/a.json']) await fixture.put(key, '"inside"');
     const place = (path: string): string => join(fixture.inbox, path);
-    // Those that are there from the beginning are not listed.
+    // Symlinks that exist from the start are not listed.
     symlinkSync(join(outside, 'a.json'), place('link.json'));
     symlinkSync(outside, place('link'));
     const notices: string[] = [];
@@ -192,7 +192,7 @@ describe('links', () => {
     expect(notices.join()).toContain('file/a.json was deferred to the next run: ');
     expect(notices.join()).toContain('links are not followed');
     expect(new Set(await documents())).toEqual(new Set(['"inside"']));
-    // What is put back is taken.
+    // Once restored, the files are ingested.
     rmSync(place('file/a.json'));
     renameSync(place('file/kept'), place('file/a.json'));
     rmSync(place('folder'));
@@ -205,7 +205,7 @@ describe('links', () => {
 describe('nothing twice', () => {
   it('changes nothing when it runs again, and takes only what is new, also where another engine added a column', async () => {
     await fixture.put('a.json', '{"a":1}');
-    // Equal documents of different objects stay where no offset says that they are one.
+    // Identical documents in different objects are both kept unless they share a Kafka offset.
     await fixture.put('equal.json', '{"a":1}');
     await fixture.put('b.json', '{');
     const first = await fixture.run();
@@ -276,7 +276,7 @@ describe('nothing twice', () => {
        VALUES ($1, 'consolidate', $2, '', 'terminal', '', '', 1, now())`,
       [run.runId, run.table],
     );
-    // Each case is a topic of its own: what two batches took before, and what a third one has.
+    // Each case has its own topic, with the ranges of two ingested batches and of a new third batch.
     const cases = fc.sample(fc.tuple(offsetRanges, offsetRanges, offsetRanges), 100).map((ranges, at) => {
       const place = { topic: `t${at}`, kafkaPartition: at % 3 };
       const fresh = openRanges();

@@ -38,7 +38,7 @@ it('takes small files in S3 once, from the listing of pages to retries, and leav
     pageSize: 7,
     fault: ({ method, key, count }) => {
       if (method !== 'GET' || !key.endsWith('.json')) return undefined;
-      // The listing has been given out when the first object is asked for.
+      // The listing is complete by the time the first object is requested.
       if (isFirst) s3.objects.set('kconnect/raw/changes.json', Buffer.from('{"n":"new"}'));
       if (isFirst && key.endsWith('gone.json')) return 404;
       return count % 9 === 0 ? 'reset' : undefined;
@@ -72,7 +72,7 @@ it('takes small files in S3 once, from the listing of pages to retries, and leav
   );
   isFirst = false;
   await put(s3, { 'raw/topics/t/partition=0/t+0+0000000000.json': '{"n":"other"}' });
-  // A wider source sees the same objects under the same names.
+  // A source with a shorter prefix identifies the same objects by the same names.
   expect(await run(s3, 's3://kconnect')).toMatchObject({ files: 16, skipped: 12, rows: 4 });
   const found = (await fixture.rows()).map(({ document }) => document);
   expect(found).toHaveLength(16);

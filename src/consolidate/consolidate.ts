@@ -31,7 +31,7 @@ export type { Failpoint, Report } from './ingest-batch.ts';
 
 export type ConsolidateDeps = BatchDeps & {
   readonly clock: () => Date;
-  /** Parent of what is staged. Each table has its folder there, emptied when a run begins. */
+  /** Parent folder for staged files. Each table has a subfolder, which is emptied when a run starts. */
   readonly stagingFolder: string;
   /** Models that are refreshed after the events. */
   readonly domains?: readonly Domain[];
@@ -42,20 +42,23 @@ export type ConsolidateDeps = BatchDeps & {
 export type ConsolidateRequest = {
   readonly source: Source;
   readonly table: string;
-  /** Of a table that this run makes. Default: day(ingested_at). */
+  /** Partitioning, used if this run creates the table. Default: day(ingested_at). */
   readonly partitionBy?: readonly PartitionBy[];
-  /** Small leftovers wait for a later run. */
+  /** Defers input smaller than `bytes` to a later run, for at most `forMs`. */
   readonly wait?: { readonly bytes: number; readonly forMs: number };
-  /** What starts the run again; see `consolidateRun`. */
+  /** Input needed to restart the run; see `consolidateRun`. */
   readonly input?: object;
   readonly signal?: AbortSignal;
-  /** Threads that were started early, over the same source and limits. The run closes them. Default: its own. */
+  /**
+   * Reader threads already started with the same source and limits. The run closes them. Default: the run
+   * starts its own.
+   */
   readonly readers?: Readers;
 };
 
 export type Consolidated = { readonly runId: string; readonly summary: Summary };
 
-/** What a run would do now. Changes nothing and holds no lease. */
+/** Returns the plan that a run would execute now. Changes nothing and takes no lease. */
 export const planOnly = async (
   deps: Pick<ConsolidateDeps, 'pool' | 'lake' | 'limits' | 'clock' | 'report'>,
   request: ConsolidateRequest,
@@ -72,16 +75,17 @@ export const planOnly = async (
 };
 
 /**
- * Takes every object of the source that no earlier run took into the table: documents as rows, what is no
- * document into the quarantine beside it. Each batch is one commit (rows, quarantine, the index of taken objects,
- * offsets, the ledger, the feedback owed): killed anywhere and run again, the table is the same.
+ * Ingests every source object that no earlier run ingested: valid documents become rows, and the rest goes to
+ * the quarantine table. Each batch is one commit (rows, quarantine, index of processed objects, offsets,
+ * ledger, pending feedback), so a run that is killed and restarted produces the same table.
  *
- * One run a table at a time. The domains are refreshed after the events, in commits of their own.
- * @throws ExpectedError the lake's catalog cannot commit together with the database, or the source cannot be listed:
- * nothing was done; or a batch needed more memory or time than its share
- * @throws LeaseHeldError another run holds the table; its message says who
- * @throws FenceLostError the run was replaced; nothing of the refused batch was committed
- * @throws ModelError a domain's model failed or broke its key or a test; the events are committed
+ * Only one run per table is active at a time. The SQL models are refreshed after the events, in separate
+ * commits.
+ * @throws ExpectedError if the catalog cannot share a transaction with the database or the source cannot be
+ * listed (nothing was done), or if a batch exceeded its memory or time limit
+ * @throws LeaseHeldError if another run has the table's lease; the message names the holder
+ * @throws FenceLostError if the run was superseded; nothing of the rejected batch was committed
+ * @throws ModelError if a SQL model failed, or violated its key or a test; the events are committed
  */
 export const consolidate = async (
   deps: ConsolidateDeps,
@@ -89,7 +93,7 @@ export const consolidate = async (
 ): Promise<Consolidated> => {
   const { lake } = deps;
   const { table, source, input, signal } = request;
-  // Started before the lease is asked for, which they need not wait for.
+  // The readers do not need the lease, so they start before it is requested.
   const readers = readersOf(deps, request);
   let interval = '';
   try {
@@ -121,7 +125,7 @@ const readersOf = (
 
 type HeldRequest = ConsolidateRequest & { readonly signal: AbortSignal; readonly readers: Readers };
 
-/** Shows in the run's record what the terminal shows. */
+/** Wraps a reporter so that progress and notices also go to the run's record. */
 const recorded = ({ progress, note }: LeasedRun, report: Report = {}): Report => {
   let total = 0;
   let done = 0;
@@ -153,7 +157,8 @@ const runHeld = async (
   const run = { ...held, table, source: source.url };
   const deps = { ...others, report: recorded(held, report) };
   const folder = join(deps.stagingFolder, table);
-  // What a killed run left goes, as the lease is ours. A zombie that still writes there fails, as its commit would.
+  // We hold the lease, so delete a killed run's leftovers. A zombie run still writing there fails, as its
+  // commit would.
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   await using opened = new AsyncDisposableStack();
@@ -187,7 +192,7 @@ async function* plan(
   });
 }
 
-/** Smaller batches than one process would choose, so that there are enough of them to share. */
+/** Max files per batch when workers assist. Smaller than usual, so that there are enough batches to share. */
 const sharedBatchFiles = 100_000;
 
 const runBatches = async (
@@ -217,7 +222,7 @@ const runBatches = async (
   });
   const committed: BatchCounts[] = [];
   let total = emptyPlan;
-  /** Joins the transaction of the last commit. */
+  /** Records the run's summary, in the transaction of the last commit. */
   const finish = async (tx: Tx): Promise<Summary> => {
     const summary = summarize(committed, {
       files: total.files + total.skipped + total.deferred,
@@ -249,7 +254,7 @@ const runBatches = async (
         committed.push(counts);
         if (isLast) summary = await finish(tx);
       };
-      // When nothing is left to read, the memory of the threads is free for DuckDB.
+      // After the last read, close the reader threads to free their memory for DuckDB.
       await ingestBatch(deps, tools, {
         index: index++,
         batch,

@@ -14,7 +14,7 @@ import type { Delivered } from './feedback/deliver.ts';
 import { consolidateAssist } from './jobs.ts';
 import { defaultLimits } from './limits.ts';
 
-/** What the commands of consolidation work with, from the settings. Nothing of Kafka is loaded before it is used. */
+/** Opens the dependencies of the consolidation commands from the settings. Kafka is loaded lazily. */
 const openCommandDeps = async (context: CliContext, { domains: folder }: { domains?: string }) => {
   const config = context.config();
   const domains = folder === undefined ? [] : await loadDomains(folder);
@@ -36,7 +36,7 @@ const openCommandDeps = async (context: CliContext, { domains: folder }: { domai
     domains,
     deliver,
     feedbackTopic: deliver && config.KAFKA_FEEDBACK_TOPIC,
-    // A worker that started this process tells by itself how it ended.
+    // If a worker started this process, the worker reports the outcome.
     serviceNow: runOrigin().trigger === 'terminal' ? configuredServiceNow(config) : undefined,
     close,
   };

@@ -16,16 +16,16 @@ import {
 } from './writing/batch.ts';
 import { quarantineTable } from './writing/tables.ts';
 
-/** Where a test may stop the run. Each is a state that a crash can leave behind. */
+/** Points at which a test can stop the run, to simulate a crash. */
 export type Failpoint = 'after-read' | 'after-parquet' | 'before-commit' | 'after-commit' | 'before-feedback';
 
-/** What a run reports while it works. */
+/** Callbacks through which a run reports its progress. */
 export type Report = {
   /** Called for each round, with the totals so far and that round's batches. */
   readonly planned?: (plan: Plan) => void;
   /** Files and bytes that were read since the last call. */
   readonly progress?: (files: number, bytes: number) => void;
-  /** Something that people should know, though the run goes on. */
+  /** Reports a warning that does not stop the run. */
   readonly notice?: (message: string) => void;
 };
 
@@ -34,19 +34,19 @@ export type BatchDeps = {
   readonly lake: Lake;
   readonly files: FileCache;
   readonly limits: Limits;
-  /** Kafka topic of the feedback; absent: none is stored. */
+  /** Kafka topic for feedback messages. If absent, no feedback is queued. */
   readonly feedbackTopic?: string | undefined;
   readonly report?: Report;
-  /** Called at each named point; what it throws ends the run as a crash would. */
+  /** Called at each failpoint. An error that it throws ends the run like a crash. */
   readonly failpoint?: (point: Failpoint) => void | Promise<void>;
 };
 
-/** What one process takes batches with. */
+/** The resources that one process uses to ingest batches. */
 export type BatchTools = {
   readonly run: TableRun;
   readonly readers: Readers;
   readonly session: DuckSession;
-  /** For what the reading threads stage. */
+  /** Folder for the staging files of the reader threads. */
   readonly folder: string;
   readonly signal: AbortSignal;
 };
@@ -56,13 +56,13 @@ export type BatchRequest = {
   readonly batch: Batch;
   /** Called between reading and writing. */
   readonly afterRead?: ((reading: BatchReading) => Promise<void>) | undefined;
-  /** Joins the transaction of the commit. */
+  /** Extra work to run in the batch's commit transaction. */
   readonly also: (tx: Tx, committed: CommittedBatch) => Promise<void>;
 };
 
 /**
- * Reads, writes and commits one batch. If another process of the run has committed some of the same Kafka offsets
- * meanwhile, the batch is repeated, and then finds them as duplicates.
+ * Reads, writes and commits one batch. If another process of the run commits some of the same Kafka offsets
+ * in the meantime, the batch is retried, and the retry drops them as duplicates.
  */
 export const ingestBatch = async (
   deps: BatchDeps,
@@ -111,7 +111,7 @@ const attempt = async (
       batch,
       reading,
     );
-    // Its Parquet files hold the staged lines by now.
+    // The staged lines are now in Parquet files, so the staging files can be deleted.
     for (const path of [...reading.events, ...reading.quarantine]) await rm(path, { force: true });
     await deps.failpoint?.('after-parquet');
     watch.signal.throwIfAborted();

@@ -8,13 +8,13 @@ import {
 } from '../platform/jobs/run-kinds.ts';
 import { assistKind } from '../platform/jobs/run-tasks.ts';
 
-/** A source that is consolidated again and again: what the command line of a run says of it. */
+/** Stored input of a consolidation run: its command-line arguments and options. */
 const consolidateInput = z.strictObject({
-  /** A URL, or an absolute path: the worker stands in another folder. */
+  /** A URL or an absolute path, because the worker has a different working directory. */
   source: z.string(),
   table: z.string(),
   partition: z.string().optional(),
-  /** Absolute, too. */
+  /** Absolute path of the folder of SQL models. */
   domains: z.string().optional(),
   waitMb: z.number().optional(),
   waitMinutes: z.number().optional(),
@@ -25,7 +25,7 @@ const consolidateInput = z.strictObject({
 
 export type ConsolidateInput = z.output<typeof consolidateInput>;
 
-/** What a failed run leaves, the next one takes as well. */
+/** The consolidation run kind. The next run picks up any files that a failed run left. */
 export const consolidateRun: RunKind<ConsolidateInput> = {
   name: 'consolidate',
   input: consolidateInput,
@@ -39,7 +39,9 @@ export const consolidateAssist = assistKind('consolidate', consolidateRun.docs);
 
 export const consolidateQueues = [runQueue(consolidateRun), runQueue(consolidateAssist)];
 
-/** Runs scheduled sources until the job system is closed. */
+/**
+ * Registers the workers for consolidation runs and their assistants. They run until the job system is closed.
+ */
 export const workOnConsolidation = async (deps: RunWorkDeps): Promise<void> => {
   await workOnRuns(deps, consolidateRun);
   await workOnRuns(deps, consolidateAssist);

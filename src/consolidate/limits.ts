@@ -2,19 +2,19 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import type { ReadLimits } from './reading/protocol.ts';
 
 export type Limits = {
-  /** Of the whole process, resident. DuckDB gets 40 % of it. */
+  /** Max resident memory of the process. DuckDB gets 40 % of it. */
   readonly memoryBytes: number;
-  /** For one batch, from its first file to its commit. */
+  /** Max duration of one batch, from its first file to its commit. */
   readonly batchMs: number;
-  /** Work is cut so that no batch needs more than its share. */
+  /** Max input bytes per batch, which keeps a batch within the memory and time limits. */
   readonly batchBytes: number;
   readonly batchFiles: number;
   readonly read: ReadLimits;
 };
 
 /**
- * 700 MB of nested JSON are about 130 MB of Parquet, between 100 and 200. Measured on 70,000 files (139 MB): a
- * batch takes two seconds and 350 MB.
+ * 700 MB of nested JSON give about 130 MB of Parquet, within the target of 100 to 200 MB. Measured on 70,000
+ * files (139 MB): a batch takes two seconds and 350 MB of memory.
  */
 export const defaultLimits: Limits = {
   memoryBytes: 1_000_000_000,
@@ -28,8 +28,8 @@ const warnAt = 0.8;
 const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 
 /**
- * Watches one batch: `notice` is told once when time or memory passes 80 % of its limit, and `signal` aborts
- * beyond it: nothing of the batch is committed then.
+ * Monitors one batch. Calls `notice` once when time or memory passes 80 % of its limit. Aborts `signal` above
+ * the limit, in which case nothing of the batch is committed.
  */
 export const watchLimits = ({
   limits,

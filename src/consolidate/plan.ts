@@ -3,7 +3,10 @@ import { isKeysOrHeaders, type KafkaPosition, parseObjectName } from './listing/
 import { compareTexts, textAt } from './listing/packed-strings.ts';
 import { weightOf } from './listing/spool.ts';
 
-/** What earlier runs ingested under one name. It has several contents if the object was rewritten between them. */
+/**
+ * The versions and content hashes that earlier runs ingested under one name. An overwritten object has
+ * several.
+ */
 export type IngestedObject = { readonly versions: readonly string[]; readonly hashes: readonly string[] };
 
 /** The ingested objects of one folder, by name. */
@@ -15,17 +18,17 @@ export type PlannedFile = {
   readonly size: number;
   readonly version: string;
   readonly kafka: KafkaPosition | undefined;
-  /** Hashes of the contents taken under this name before; empty for a new name. */
+  /** Hashes of the contents previously ingested under this name. Empty for a new name. */
   readonly knownHashes: readonly string[];
 };
 
 /**
- * Files of a batch, in order. Each is made when it is asked for: hundreds of thousands of objects would cost more
- * memory than reading the files does.
+ * The files of a batch, in order. Each entry is created on demand, because hundreds of thousands of objects
+ * would use more memory than reading the files does.
  */
 export type PlannedFiles = {
   readonly length: number;
-  /** From 0, below `length`. */
+  /** Returns the file at a zero-based index. */
   readonly at: (index: number) => PlannedFile;
 };
 
@@ -36,7 +39,7 @@ export function* enumerate(files: PlannedFiles): Generator<[number, PlannedFile]
 
 /** Files of one group, to be read, written and committed together. */
 export type Batch = {
-  /** Values of the table's partition columns that all of its files share. */
+  /** The partition values shared by all files of the batch. */
   readonly group: { readonly topic: string | null; readonly kafkaPartition: number | null };
   readonly files: PlannedFiles;
   readonly bytes: number;
@@ -46,31 +49,33 @@ export type Plan = {
   readonly batches: readonly Batch[];
   readonly files: number;
   readonly bytes: number;
-  /** Taken by an earlier run and not written since. */
+  /** Number of files that an earlier run ingested and that are unchanged since. */
   readonly skipped: number;
-  /** Objects that are no input by their name. */
+  /** Number of objects whose names show that they are not input. */
   readonly ignored: number;
-  /** Of those, Kafka Connect's files of keys and headers. Absent: none. */
+  /** Number of ignored objects that are Kafka Connect key or header files. Absent if zero. */
   readonly keysAndHeaders?: number;
-  /** Left for a later run: too little yet, and young. */
+  /** Number of files deferred to a later run, because their group is still small and recent. */
   readonly deferred: number;
-  /** Topics and partitions that the names speak of, those of skipped files too. */
+  /** Topics and Kafka partitions found in the file names, including those of skipped files. */
   readonly places: readonly { readonly topic: string; readonly kafkaPartition: number }[];
 };
 
 export type PlanOptions = {
-  /** Which columns the table is partitioned by: files that differ there never share a batch. */
+  /**
+   * Whether the table is partitioned by each column. Files that differ in such a column never share a batch.
+   */
   readonly split: { readonly topic: boolean; readonly kafkaPartition: boolean };
-  /** A batch ends before it would hold more input than this. */
+  /** Max input bytes per batch. */
   readonly batchBytes: number;
   readonly batchFiles: number;
-  /** Groups that are small wait for more: those below `bytes` whose newest object is younger than `forMs`. */
+  /** Defers a group that is smaller than `bytes` and whose newest object is younger than `forMs`. */
   readonly wait?: { readonly bytes: number; readonly forMs: number; readonly now: Date } | undefined;
 };
 
 /**
- * Makes a plan of what is there and what was taken, folder after folder. Pure. Files go in order of topic, partition,
- * offset and name, so that the same input gives the same batches.
+ * Creates a planner that compares the listing with the ingested objects, folder by folder, without I/O. Files
+ * are ordered by topic, partition, offset and name, so the same input gives the same batches.
  */
 export const openPlanner = (options: PlanOptions) => {
   const places = new Map<string, { topic: string; kafkaPartition: number }>();
@@ -79,7 +84,7 @@ export const openPlanner = (options: PlanOptions) => {
   let ignored = 0;
   let keysAndHeaders = 0;
   return {
-    /** Looks at one folder of the source, and at what was taken of it before. Keeps what is to be taken. */
+    /** Adds the files of a folder that are new or changed, compared with those already ingested from it. */
     add: (folder: ListedFolder, taken?: IngestedObjects): void => {
       for (let index = 0; index < folder.sizes.length; index++) {
         const name = textAt(folder.names, index);
@@ -99,7 +104,7 @@ export const openPlanner = (options: PlanOptions) => {
         else kept.add(folder, index, kafka, before?.hashes);
       }
     },
-    /** The number of objects in the folders that it holds on to. */
+    /** Returns the number of objects in the folders that the planner keeps in memory. */
     size: kept.size,
     plan: ({ mayWait = true } = {}): Plan => ({
       ...cutBatches(kept, mayWait ? options : { ...options, wait: undefined }),
@@ -111,7 +116,7 @@ export const openPlanner = (options: PlanOptions) => {
   };
 };
 
-/** Decodes its name and version only when they are read: most passes over a batch need neither. */
+/** A planned file that decodes its name and version lazily, since most passes over a batch need neither. */
 class ListedFile implements PlannedFile {
   readonly #listed: ListedFolder;
   readonly #index: number;
@@ -144,8 +149,8 @@ class ListedFile implements PlannedFile {
 }
 
 /**
- * The files that are to be taken: where each stands in the listing, and what its name says, as numbers in blocks of
- * their own. An object for each of hundreds of thousands would take ten times the memory.
+ * Stores the files to ingest in typed arrays: each file's position in the listing, and its Kafka position.
+ * One object per file would need ten times the memory.
  */
 const openKeptFiles = () => {
   const folders: ListedFolder[] = [];
@@ -217,7 +222,7 @@ const openKeptFiles = () => {
     },
     fileAt: (index: number): PlannedFile =>
       new ListedFile(folderAt(index), placeOf[index] as number, kafkaAt(index), knownHashes.get(index) ?? []),
-    /** Every file's index: group by group, then by topic, partition, offset and name. */
+    /** Returns all file indexes, sorted by group, then by topic, partition, offset and name. */
     inOrder: ({ topic: byTopic, kafkaPartition: byPartition }: PlanOptions['split']): Uint32Array => {
       const compareTopics = (a: number, b: number): number =>
         topicOf[a] === topicOf[b] ? 0 : compareText(topicAt(a) ?? '', topicAt(b) ?? '');
@@ -240,7 +245,7 @@ const openKeptFiles = () => {
 
 type KeptFiles = ReturnType<typeof openKeptFiles>;
 
-/** By code unit: a hundred times faster than a collator, and the same on every machine. */
+/** Compares by code unit, which is 100 times faster than a collator and the same on every machine. */
 const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 const viewFiles = (kept: KeptFiles, indexes: Uint32Array): PlannedFiles => ({

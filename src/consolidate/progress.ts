@@ -3,7 +3,7 @@ import type { Plan } from './plan.ts';
 
 const barWidth = 24;
 
-/** `1.2 GB`, `34.5 MB`, `812 B`. */
+/** Formats a byte count, such as `1.2 GB`, `34.5 MB` or `812 B`. */
 export const showBytes = (bytes: number): string => {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
   let value = bytes;

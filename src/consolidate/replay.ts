@@ -25,7 +25,7 @@ export type ReplayDeps = Omit<ConsolidateDeps, 'stagingFolder' | 'report' | 'fai
 export type ReplayRequest = {
   readonly table: string;
   readonly filter: QuarantineFilter;
-  /** In place of the bytes that are kept: for one piece, corrected by hand. */
+  /** Corrected content that replaces the stored bytes of a single quarantine entry. */
   readonly replacement?: Buffer;
   readonly signal?: AbortSignal;
 };
@@ -34,7 +34,7 @@ export type Replayed = {
   readonly runId: string | null;
   readonly pieces: number;
   readonly rows: number;
-  /** Still no documents: they stay in the quarantine. */
+  /** Entries that are still invalid and stay in the quarantine. */
   readonly stillBad: readonly { readonly id: string; readonly reason: string }[];
   readonly snapshotId: string | null;
 };
@@ -46,10 +46,10 @@ type Piece = {
 };
 
 /**
- * Reads the pieces again (after a fix of the reader, with other limits, or with corrected bytes) and appends what
- * are documents now to the events. The piece's id is recorded in the same transaction, and the database holds it
- * once: replayed twice, or by two people at a time, it is one row.
- * @throws LeaseHeldError a run holds the table
+ * Parses quarantine entries again (after a parser fix, with other limits, or with corrected bytes) and
+ * appends the valid documents to the events table. Each entry's id is recorded in the same transaction under
+ * a unique constraint, so repeated or concurrent replays add it only once.
+ * @throws LeaseHeldError if a run has the table's lease
  */
 export const replayQuarantine = async (deps: ReplayDeps, request: ReplayRequest): Promise<Replayed> => {
   requireTransactions(deps.lake, 'a replay');
@@ -197,14 +197,14 @@ const commitPieces = async (
   );
 };
 
-/** Stages the pieces' documents as the readers would have: same key, position and offset. */
+/** Stages the entries' documents as the readers would have, with the same key, position and offset. */
 const stagePieces = (path: string, pieces: readonly Piece[]): StagedDocuments => {
   const stage = openStage(path);
   let documents = 0;
   for (const { row, bytes, documents: cut } of pieces) {
     const { topic, kafkaPartition: partition, kafkaOffset } = row;
     const known = topic !== null && partition !== null && kafkaOffset !== null;
-    // The offset of the object's name, from which the stage counts on by position.
+    // Recover the object's start offset, since staging adds each document's position to it.
     const kafka = known ? { topic, partition, offset: kafkaOffset - row.position } : undefined;
     const object = { key: row.objectKey, kafka, hash: row.contentHash };
     for (const [nth, { from, to }] of cut.entries()) {

@@ -16,13 +16,14 @@ import { quarantineTable } from './writing/tables.ts';
 export type RollbackDeps = Pick<ConsolidateDeps, 'pool' | 'lake' | 'files' | 'domains' | 'feedbackTopic'>;
 
 /**
- * Undoes a run in one commit: its events, its quarantine, what the domains made of its day, the index of what it
- * took, its offsets and replays, and its day in the ledger. The next run takes its objects again. Its feedback
- * says `rolled_back`.
+ * Rolls back a run in one commit: its events, quarantine entries, SQL model rows, index of processed objects,
+ * offsets, replays and ledger day. The next run ingests its objects again. Queues a `rolled_back` feedback
+ * message.
  *
- * Works on rows, not on snapshots, so that a table that was compacted since, or whose snapshots expired, is no matter.
- * @throws ExpectedError there is no such run, nothing of it to undo, or another run replayed what it quarantined
- * @throws LeaseHeldError a run holds the table
+ * It deletes rows instead of reverting snapshots, so it also works after compaction or snapshot expiry.
+ * @throws ExpectedError if the run does not exist, was already rolled back, or another run replayed its
+ * quarantine entries
+ * @throws LeaseHeldError if a run has the table's lease
  */
 export const rollbackRun = async (
   deps: RollbackDeps,
@@ -51,7 +52,7 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
     throw new ExpectedError(`run ${runId} has already been rolled back`, 1);
   const replays = await replayingRuns(deps, session, run.subject, runId);
   if (replays.length > 0) {
-    // The next run takes the objects again, and would find the replayed documents new.
+    // The next run would ingest the objects again and duplicate the replayed documents.
     throw new ExpectedError(
       `${replays.join(', ')} replayed records that ${runId} quarantined: roll back the replay first`,
       1,
@@ -77,23 +78,23 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
   ];
   return commit(deps, { fence, id: changeId }, changes, async (tx, { deletedRows }) => {
     const rows = deletedRows[run.subject] ?? 0;
-    // Domains that were not given stay marked stale until they are refreshed.
+    // SQL models not passed to this rollback stay marked stale until they are refreshed.
     for (const domain of domains) await domain.record(tx);
     await forget(tx, run, fence);
     const names = (deps.domains ?? []).map(({ name }) => name);
     if (deps.feedbackTopic !== undefined) await tell(tx, deps.feedbackTopic, run, rows);
-    // Of what is gone.
+    // The counts are numbers of deleted rows.
     return { ...undone, rows, quarantined: deletedRows[quarantineTable(run.subject)] ?? 0, domains: names };
   });
 };
 
-/** The run's objects are no longer taken, its offsets unknown, what it replayed in quarantine again. */
+/** Deletes the run's records of processed objects, offsets and replays, and marks the run as rolled back. */
 const forget = async (tx: Tx, run: Run, fence: Fence): Promise<void> => {
   for (const table of ['consolidate_objects', 'consolidate_offsets', 'consolidate_replays']) {
     await tx.query(`DELETE FROM ${table} WHERE run_id = $1`, [run.runId]);
   }
   await tx.query(`UPDATE runs SET state = 'rolled_back' WHERE run_id = $1`, [run.runId]);
-  // Whichever run marked the day last: it is not whole any more.
+  // The day is now incomplete, whichever run last marked it done.
   const days = await tx.query<{ id: string }>(
     `SELECT id FROM intervals WHERE pipeline = $1 AND source = $2 AND state = 'done' AND window_from <= $3 AND window_to > $3`,
     [pipeline, ledgerSource({ ...run, table: run.subject }), run.startedAt],

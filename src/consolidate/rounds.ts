@@ -8,7 +8,7 @@ import { loadIngested } from './writing/processed-objects.ts';
 /** Objects whose earlier versions are looked up at once. */
 const lookedUpAtOnce = 20_000;
 
-/** A smaller round would save no memory worth mentioning, and split the groups. */
+/** Min objects per round. A smaller round would save little memory and split the groups. */
 const minRound = 100_000;
 
 export type Round = Plan & { readonly isLast: boolean };
@@ -36,7 +36,7 @@ export async function* planRounds(
   yield { ...planner.plan(), isLast: true };
 }
 
-/** The figures of two plans together. Their batches are not kept. */
+/** Adds up the counts of two plans. The batches are dropped. */
 export const addPlans = (a: Plan, b: Plan): Plan => ({
   batches: [],
   files: a.files + b.files,

@@ -3,11 +3,11 @@ import type { Fence } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
 
-/** What `lastro consolidate --json` prints. */
+/** The run summary that `lastro consolidate --json` prints. */
 export type Summary = {
-  /** Objects of the source that are input by their name, skipped ones too. */
+  /** Number of input files in the source, including skipped ones. */
   readonly files: number;
-  /** Taken by an earlier run, and the same still. */
+  /** Number of files that an earlier run ingested and that are unchanged. */
   readonly skipped: number;
   /** documents = rows + quarantined + duplicates */
   readonly documents: number;
@@ -16,17 +16,17 @@ export type Summary = {
   readonly duplicates: number;
   /** Ranges of Kafka offsets that are missing between known ones. */
   readonly gaps: number;
-  /** Of the objects that were read. */
+  /** Total size of the objects read, in bytes. */
   readonly bytesIn: number;
-  /** Of the Parquet files that were added. */
+  /** Total size of the Parquet files added, in bytes. */
   readonly bytesOut: number;
   readonly dataFiles: number;
   readonly seconds: number;
-  /** Of the events' table after the run; null while it has none. */
+  /** Snapshot id of the events table after the run. Null if the table has no snapshot. */
   readonly snapshotId: string | null;
 };
 
-/** A run of a table, as its batches need it. */
+/** The fields of a run that its batches need. */
 export type TableRun = {
   readonly runId: string;
   readonly table: string;
@@ -35,16 +35,16 @@ export type TableRun = {
   readonly at: Date;
 };
 
-/** The id of a batch: of its snapshots in the lake and of its feedback. */
+/** Returns a batch's id, used for its lake snapshots and its feedback message. */
 export const batchCommitId = (runId: string, index: number): string => `${runId}-${index}`;
 
 /** Name of the lease that guards a table: held by its consolidation, its replays and its rollbacks. */
 export const leaseName = (table: string): string => runLease('consolidate', table);
 
-/** In the ledger. */
+/** Consolidation's pipeline name in the ledger. */
 export const pipeline = 'consolidate';
 
-/** Runs that change a table of events: of its source, and of its quarantine. */
+/** The run kinds that write an events table: from its source, or from its quarantine. */
 export const consolidateKinds = ['consolidate', 'replay'] as const;
 
 const dayOf = (at: Date): ledger.Window => {
@@ -52,14 +52,14 @@ const dayOf = (at: Date): ledger.Window => {
   return { from, to: new Date(from.getTime() + 86_400_000) };
 };
 
-// A day is never given up: what a failed run left lies in the bucket, and the next run takes it.
+// Effectively unlimited: a failed run's files stay in the source, and the next run ingests them.
 const maxAttempts = 1_000_000;
 
-/** What the ledger calls a run's work. */
+/** Returns the ledger's source name for a source and table. */
 export const ledgerSource = ({ table, source }: { table: string; source: string }): string =>
   `${source} > ${table}`;
 
-/** Marks a run's day in the ledger as running. Answers the ledger's interval. */
+/** Marks a run's day as running in the ledger, and returns the interval's id. */
 export const startDay = async (tx: Tx, run: TableRun): Promise<string> => {
   const place = { pipeline, source: ledgerSource(run) };
   const { intervals } = await ledger.plan(tx, { ...place, windows: [dayOf(run.at)], maxAttempts });
@@ -75,8 +75,8 @@ export const startDay = async (tx: Tx, run: TableRun): Promise<string> => {
 };
 
 /**
- * Marks the run's day as done, in the transaction of its last commit. Earlier days that failed are done with it: a
- * run takes everything that the source shows.
+ * Marks the run's day as done, in the transaction of its last commit. Earlier unfinished days are marked done
+ * too, because a run ingests everything in the source.
  */
 export const finishDay = async (tx: Tx, run: TableRun, interval: string, summary: Summary): Promise<void> => {
   const { fence, runId } = run;

@@ -113,7 +113,7 @@ describe('a round', () => {
     const taken = await acquireLease(database.pool, lease);
     await start();
     await start({ ...round, table: 'wrong' });
-    // A wrong call is not tried again.
+    // A usage error is not retried.
     await expect
       .poll(() => jobs.dead(10), { timeout: 60_000 })
       .toMatchObject([{ error: { message: expect.stringContaining('expected namespace.name') } }]);

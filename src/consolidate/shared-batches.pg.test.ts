@@ -46,7 +46,7 @@ it('takes each document once when two processes write batches with the same offs
   const [written, mayCommit] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let assistant: Promise<number> | undefined;
   const request = async (runId: string): Promise<void> => {
-    // It has written offsets 0 and 1, and commits only after the run has committed 1 and 2.
+    // The assistant writes offsets 0 and 1, but commits only after the run has committed 1 and 2.
     const failpoint = async (point: string): Promise<void> => {
       if (point !== 'after-parquet') return;
       written.resolve();
@@ -71,7 +71,7 @@ it("takes over the batch of an assistant that fails or stalls, and refuses the s
   const [written, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let stalled: Promise<unknown> | undefined;
   let isStalled = true;
-  // Its heartbeats do not arrive either.
+  // Drop the stalled assistant's heartbeats too.
   const pool = Object.assign(Object.create(database.pool), {
     query: (text: string, values: unknown[]) =>
       isStalled && text.startsWith('UPDATE run_tasks SET claimed_until')

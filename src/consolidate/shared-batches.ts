@@ -12,7 +12,7 @@ import { type Batch, enumerate } from './plan.ts';
 import { type BatchReading, openReaders, readingThreads } from './reading/pool.ts';
 import type { TableRun } from './runs.ts';
 
-/** A batch as a task of its run, with everything that another process needs to take it. */
+/** A batch serialised as a task of its run, with everything that another process needs to ingest it. */
 export type BatchTask = Pick<Batch, 'group' | 'bytes'> & {
   readonly table: string;
   readonly source: string;
@@ -89,8 +89,9 @@ export const openBatchSession = (
   });
 
 /**
- * Takes batches of a run that another process holds, until none is left, and returns their number.
- * @throws ExpectedError this process cannot read the run's source; FenceLostError the run has been replaced
+ * Ingests batches of a run owned by another process until none is left, and returns their number.
+ * @throws ExpectedError if this process cannot read the run's source
+ * @throws FenceLostError if the run was superseded
  */
 export const assistRun = async (
   deps: BatchDeps & { readonly stagingFolder: string },
@@ -125,7 +126,8 @@ export const assistRun = async (
       tools ??= await open(task);
       const { limits, feedbackTopic, source, files } = task.input;
       await ingestTask({ ...deps, limits, feedbackTopic }, tools, task, async ({ unread }) => {
-        // Committing would leave the batch for the next run, though the run itself may well read it.
+        // Fail instead of committing: a commit would defer the whole batch, although the run's owner may be
+        // able to read it.
         if (unread.length === files.length)
           throw new ExpectedError(`this worker cannot read ${source}: ${unread[0]?.message}`, 1);
       });

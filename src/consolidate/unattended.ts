@@ -13,16 +13,16 @@ import type { Delivered } from './feedback/deliver.ts';
 import { consolidateRun } from './jobs.ts';
 
 export type UnattendedDeps = ConsolidateDeps & {
-  /** Absent where a worker watches the run, and tells what became of it. */
+  /** Where to report incidents. Absent if a worker supervises the run and reports its outcome. */
   readonly serviceNow?: ServiceNow | undefined;
-  /** Sends the feedback that is owed; absent: nothing is. */
+  /** Sends pending feedback. If absent, none is sent. */
   readonly deliver?: () => Promise<Delivered>;
 };
 
 /**
- * One run that perhaps nobody watches: a failed one opens an incident, one that passes resolves it, and then the
- * feedback goes out. Neither ServiceNow nor Kafka can fail a run: what goes wrong there is a notice.
- * @throws what `consolidate` throws
+ * Runs a consolidation with incident reporting: a failure opens an incident, and a success resolves it and
+ * sends pending feedback. ServiceNow and Kafka errors become notices and never fail the run.
+ * @throws any error of `consolidate`
  */
 export const consolidateUnattended = async (
   deps: UnattendedDeps,
@@ -39,7 +39,8 @@ export const consolidateUnattended = async (
   try {
     done = await consolidate(deps, request);
   } catch (error) {
-    // Held: the run that works has its own report. Stopped or cancelled: by people, who know.
+    // No incident if another run has the lease (it reports for itself), or if a person stopped or cancelled
+    // this run.
     const { state, error: words } = failedEnd(error);
     const isKnown = error instanceof LeaseHeldError || state === 'cancelled' || request.signal?.aborted;
     if (!isKnown) await tell(words);

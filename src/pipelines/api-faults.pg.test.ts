@@ -18,7 +18,7 @@ const pageOf = (request: IncomingMessage): { day: string; page: number } => {
 const bronze = (pipeline: Pipeline) =>
   api.fixture.rows(`bronze.${pipeline.name}`, 'pagina, status, recusada');
 
-/** Answers three rows on two pages, but for the n-th request, which `fault` answers. */
+/** Serves three rows on two pages, except that `fault` handles the requests selected by `nth`. */
 const failing = (nth: (call: number) => boolean, fault: Handler): Handler => {
   let call = 0;
   return (request, response) => {
@@ -87,10 +87,10 @@ describe('an API that', () => {
       () => false,
       () => {},
     );
-    // Not at once: only what has not been tried for six hours.
+    // A hole is retried only six hours after its last attempt.
     expect((await api.run(pipeline)).windows).toHaveLength(1);
     expect(await api.states(pipeline)).toEqual(['hole', 'done']);
-    // The ledger's instants are the database's clock.
+    // Ledger timestamps come from the database's clock, so advance from the real time.
     api.fixture.setClock(new Date(Date.now() + 7 * 3_600_000).toISOString());
     const { windows } = await api.run(pipeline).finally(() => api.fixture.setClock('2024-01-03T02:00:00Z'));
     expect(windows[0]).toMatchObject({ state: 'done' });

@@ -7,7 +7,10 @@ type Deps = Pick<PipelineDeps, 'pool' | 'env' | 'clock'>;
 const versionOf = async ({ env }: Deps, { source, windows }: Pipeline): Promise<string | null | undefined> =>
   source.kind === 'custom' && 'full' in windows ? source.version?.(env) : undefined;
 
-/** The windows that are due; if none is, the latest one again if its source has changed, such as an edited file. */
+/**
+ * Returns the due windows. If none is due but the source has changed (such as an edited file), returns the
+ * latest window.
+ */
 export const dueOrChanged = async (
   deps: Deps,
   pipeline: Pipeline,

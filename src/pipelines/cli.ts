@@ -7,7 +7,7 @@ import type { QuarantineFilter } from './commands/quarantine.ts';
 import { pipelineQuarantine, streamQuarantine } from './commands/quarantine-kinds.ts';
 import type { RunCommandOptions } from './commands/run.ts';
 
-// The work is loaded only when a command is called.
+// The implementations are imported lazily, when a command is called.
 const load = () => import('./commands/run.ts');
 const loadChanges = () => import('./commands/change.ts');
 

@@ -15,7 +15,7 @@ export type CommandDeps = PipelineDeps & {
   readonly close: () => Promise<void>;
 };
 
-/** What the commands of pipelines work with, from the settings. The engine is opened when gold first asks for it. */
+/** Opens the dependencies of the pipeline commands from the settings. The SQL engine is opened lazily. */
 export const openCommandDeps = async (context: CliContext): Promise<CommandDeps> => {
   const config = context.config();
   const catalogue = await loadPipelines(config.LASTRO_PIPELINES);

@@ -14,12 +14,13 @@ import {
   stepsOf,
 } from './definition/windows.ts';
 
-/** A hole that an API's failure left is tried again after so long, by whichever run comes next. */
+/** Delay after which the next run retries a hole caused by an API failure. */
 const holeRetryMs = 6 * hourMs;
 
 /**
- * Why a window is due: it has passed; a gap was left; it failed; its run died; a hole is tried again. `again`: asked
- * for beside what is done, which the ledger has no part in.
+ * Why a window is due: it has ended (`due`), was missed (`gap`), was planned but not started (`planned`),
+ * failed or lost its run (`retry`), or is a hole to retry (`hole`). `again` reloads a completed window,
+ * outside the ledger.
  */
 export type DueReason = 'due' | 'gap' | 'planned' | 'retry' | 'hole' | 'again';
 
@@ -27,18 +28,18 @@ export type DueWindow = Window & { readonly cadence: CadenceName; readonly reaso
 
 export type DueOptions = {
   readonly now: Date;
-  /** Only this cadence. */
+  /** Restricts the result to this cadence. */
   readonly cadence?: CadenceName | undefined;
-  /** All holes, also those that an operator made. */
+  /** Includes all holes, even those made by an operator. */
   readonly refill?: boolean | undefined;
 };
 
-/** The windows that a run would take now, oldest first of each cadence. Changes nothing. */
+/** Returns the windows that a run would load now, oldest first per cadence. Changes nothing. */
 export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions): Promise<DueWindow[]> => {
   const due: DueWindow[] = [];
   for (const { name } of cadencesOf(pipeline)) {
     if (options.cadence !== undefined && options.cadence !== name) continue;
-    // Done windows are not read: there are half a million a year of a cadence of minutes.
+    // Completed windows are not loaded, since a minutely cadence has half a million per year.
     const open = {
       pipeline: pipeline.name,
       source: name,
@@ -61,7 +62,7 @@ const reasonOf = (interval: Interval, { now, refill }: DueOptions): DueReason | 
   if (state === 'planned') return 'planned';
   if (state !== 'hole') return 'retry';
   if (refill === true) return 'hole';
-  // An operator's skip and a rollback leave attempts; a failure uses them all up.
+  // Only a failure uses up all attempts; an operator's skip or a rollback does not.
   const failed = attempts >= maxAttempts;
   return failed && now.getTime() - (finishedAt?.getTime() ?? 0) >= holeRetryMs ? 'hole' : undefined;
 };
@@ -77,7 +78,7 @@ const missingWindows = async (
   if ('full' in pipeline.windows) {
     const { from, to } = snapshotWindow(stepsOf(pipeline, pipeline.windows), now);
     if (last && last >= to) return [];
-    // A snapshot makes up for those that were missed before it: its window begins where the last one ended.
+    // A snapshot covers any missed ones, so its window starts where the last one ended.
     return [{ from: last && last < from ? last : from, to, cadence: name, reason: 'due' }];
   }
   const cadence = cadenceNamed(pipeline, name);
@@ -89,15 +90,15 @@ const missingWindows = async (
     .map((window) => ({ ...window, cadence: name, reason: last && window.from < last ? 'gap' : 'due' }));
 };
 
-/** A range as windows that may be fetched as one each. */
+/** Splits a range into windows of at most `catchUpSpan` steps. */
 const windowsIn = ({ from, to }: Window, pipeline: Pipeline, cadence: Cadence): Window[] =>
   cutRange({ from, to }, stepsOf(pipeline, cadence), cadence.catchUpSpan ?? 366);
 
 export type BackfillRange = Window & { readonly cadence: CadenceName };
 
 /**
- * The windows by which a range is taken (again): what is missing of it in the ledger's own windows, holes included,
- * and what is done asked once more beside them. Of full lists, each one of the range.
+ * Returns the windows that backfill a range: its gaps and holes as ledger windows, and its completed parts as
+ * `again` windows. For a full list, returns one window per step.
  */
 export const backfillWindows = async (
   db: Db,

@@ -2,12 +2,12 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import { maskText } from '../shared/mask.ts';
 
 /**
- * What a source answered, or what was made of it, is not as the pipeline declares. Its window has failed, and keeps
- * this as the reason; the run itself goes on or ends in order.
+ * A source's response, or the data derived from it, does not match the pipeline's declaration. The window
+ * fails with this as its reason; the run continues or ends cleanly.
  */
 export class PipelineError extends ExpectedError {
   constructor(message: string, options?: ErrorOptions) {
-    // PostgreSQL keeps no text with a zero character, and an API may send one.
+    // PostgreSQL cannot store NUL characters in text, and an API may send one.
     super(message.replaceAll('\0', '\\0'), 1, options);
     this.name = 'PipelineError';
   }
@@ -16,7 +16,7 @@ export class PipelineError extends ExpectedError {
 /** The data no longer fits the contract, in a column or as a whole, and the contract says to stop. */
 export class ContractError extends PipelineError {
   constructor(pipeline: string, message: string, options?: ErrorOptions) {
-    // Values may be personal data; the quarantine and bronze have them whole.
+    // Mask the values, which may be personal data. The quarantine and bronze keep them in full.
     super(maskText(`${pipeline}: contract violation: ${message}`), options);
     this.name = 'ContractError';
   }

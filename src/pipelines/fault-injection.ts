@@ -1,4 +1,4 @@
-/** Where a test may stop a run. Each is a state that a crash can leave behind. */
+/** Points at which a test can stop a run, to simulate a crash. */
 export type Failpoint =
   | 'after-page'
   | 'at-bronze-commit'
@@ -8,7 +8,10 @@ export type Failpoint =
   | 'between-layers'
   | 'at-gold-commit'
   | 'after-gold'
-  /** Of a plan: its scratch branch is there; it has rows; it is about to be dropped. */
+  /**
+   * During a plan: after its scratch branch is created, after rows are written to it, and before it is
+   * dropped.
+   */
   | 'after-branch'
   | 'after-scratch'
   | 'before-drop';

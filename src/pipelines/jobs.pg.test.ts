@@ -15,7 +15,8 @@ import { silentLog } from '../platform/log.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { goldRun, pipelineQueues, pipelineRun } from './jobs.ts';
 
-// Workers start processes of their own: this test, too. One server is the pipeline's API, and ServiceNow.
+// This test starts real child processes, as workers do. One server acts as both the pipeline's API and
+// ServiceNow.
 let database: TestDatabase;
 let jobs: Jobs;
 let home: string;

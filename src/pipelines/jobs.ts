@@ -24,9 +24,9 @@ import { goldKind, pipelineAssist, pipelineKind } from './runs.ts';
 const often = { retryLimit: 3, retryDelaySeconds: 30, retryDelayMaxSeconds: 300, expireInSeconds: 600 };
 const docs = 'docs/pipelines.md';
 
-/** Each minute: whose time has come. */
+/** Runs every minute to queue the pipelines that are due. */
 const dueQueue: Queue<object> = { name: 'pipelines_due', ...often };
-/** Each hour: what is stale, and what is wrong with the user's files. */
+/** Runs hourly to alert on stale data and log broken pipeline files. */
 const alertQueue: Queue<object> = { name: 'pipelines_alerts', ...often };
 
 const pipelineInput = z.strictObject({
@@ -35,7 +35,7 @@ const pipelineInput = z.strictObject({
   rebuild: z.boolean().optional(),
 });
 
-/** What is due of one pipeline, into bronze and silver; gold follows as a run of its own. */
+/** Loads a pipeline's due windows into bronze and silver. Gold is refreshed in a separate run. */
 export const pipelineRun: RunKind<z.output<typeof pipelineInput>> = {
   name: pipelineKind,
   input: pipelineInput,
@@ -58,7 +58,7 @@ export const pipelineRun: RunKind<z.output<typeof pipelineInput>> = {
   onDone: (tx, jobs, { pipeline }) => enqueueRun(jobs, tx, goldRun, { pipeline }),
 };
 
-/** The gold tables that follow a pipeline. Each has a lease and a record of its own. */
+/** Refreshes the gold tables that depend on a pipeline. Each table has its own lease and run record. */
 export const goldRun: RunKind<{ pipeline: string }> = {
   name: 'pipeline_gold',
   input: z.strictObject({ pipeline: z.string() }),
@@ -86,15 +86,15 @@ export type PipelineWorkDeps = RunWorkDeps &
     readonly metrics: Metrics;
     /** Folder of the user's own files. */
     readonly folder: string | undefined;
-    /** Pipelines at once. */
+    /** Max number of pipelines that run concurrently. */
     readonly concurrency: number;
     /** The setting that a pipeline needs before it is scheduled, if any. */
     readonly missingAddress?: (pipeline: Pipeline) => string | undefined;
   };
 
 /**
- * Runs pipelines when their time comes, until the job system is closed. What downtime left is due at the first look:
- * windows are counted from the ledger.
+ * Runs pipelines on schedule until the job system is closed. Windows missed during downtime are due at the
+ * first poll, because due windows are computed from the ledger.
  */
 export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => {
   const { jobs, folder } = deps;
@@ -110,7 +110,7 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   await workOnRuns(deps, pipelineAssist);
   await jobs.schedule({ queue: dueQueue, cron: '* * * * *' });
   await jobs.schedule({ queue: alertQueue, cron: '0 * * * *' });
-  // A file of the user's own that can't be loaded keeps nothing else from running; the alerts say it again.
+  // A broken pipeline file does not stop the others. The hourly alert job logs it again.
   const catalogue = await loadPipelines(folder);
   logBroken(deps, catalogue);
   for (const { pipeline } of catalogue.listed) {
@@ -122,8 +122,9 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
 };
 
 /**
- * Adds a run for every cadence whose last scheduled time left something due. `taken`: the scheduled times that this
- * process has looked at. Runs of one pipeline wait for each other; one that was queued twice finds nothing the second time.
+ * Queues a run for every cadence that has due windows at its last scheduled time. The map records the
+ * scheduled times that this process has already checked. Runs of one pipeline are serialised, so a duplicate
+ * finds nothing to do.
  */
 export const startDue = async (
   {
@@ -155,7 +156,7 @@ type Queued = Map<string, { readonly marks: string; readonly at: number }>;
 /** A table such as `gold.envelopes` changes every few seconds. Its models are refreshed at most this often. */
 const refreshEveryMs = 5 * 60_000;
 
-/** Queues a refresh for each pipeline with a gold table that a commit has marked stale, whoever made the commit. */
+/** Queues a refresh for each pipeline with a gold table that any writer's commit has marked stale. */
 export const startStale = async (
   { db, clock, jobs, folder }: Pick<PipelineWorkDeps, 'db' | 'clock' | 'jobs' | 'folder'>,
   queued: Queued,

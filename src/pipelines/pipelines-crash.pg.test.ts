@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { stateAfterCrashes, stateWithoutCrashes } from '../../test/crash/pipeline-crash.ts';
 
 describe('killed at any named point and run again', () => {
-  // Two hundred seeds and real SIGKILLs: pipelines.crash.test.ts.
+  // pipelines.crash.test.ts runs 200 seeds and real SIGKILLs.
   it('gives the tables, the windows and the watermark of a run that nobody disturbed', async () => {
     const calm = await stateWithoutCrashes();
     expect(calm['silver']).toHaveLength(8);

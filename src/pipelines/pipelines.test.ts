@@ -158,7 +158,7 @@ it('a CSV file that is not there, has a line without all columns, or two of one 
   await expect(read()).rejects.toThrow('no such file');
   await writeFile(path, 'uf,dia,nome\nSP,07-09\n');
   await expect(read()).rejects.toThrow(`${path} (FILE), line 2: expected 3 cells, found 2`);
-  // But for spaces: one would take the place of the other.
+  // The two headers differ only in whitespace, so one would overwrite the other.
   await writeFile(path, 'valor, valor\n1,2\n');
   await expect(read()).rejects.toThrow('duplicate column valor');
   await rm(path);
@@ -217,9 +217,9 @@ describe('days of a zone', () => {
 
   it('begin when its clocks say so, whatever they were put to', () => {
     const begins = (text: string): string => steps.floor(new Date(text)).toISOString().slice(0, 16);
-    // 02:00 UTC is the evening before.
+    // 02:00 UTC is still the previous evening in São Paulo.
     expect(begins('2024-01-03T02:00:00Z')).toBe('2024-01-02T03:00');
-    // Clocks were put forward at midnight: the day began at one.
+    // Daylight saving time started at midnight, so this day began at 01:00.
     expect(begins('2018-11-04T12:00:00Z')).toBe('2018-11-04T03:00');
     expect(begins('2019-02-17T12:00:00Z')).toBe('2019-02-17T03:00');
     expect(begins('2019-02-16T12:00:00Z')).toBe('2019-02-16T02:00');

@@ -42,7 +42,7 @@ const newPipeline = (): Pipeline => {
   });
 };
 
-/** Another value for one row, and a column more. */
+/** Changes the pipeline's model: one row gets another value, and a column is added. */
 const changed = (pipeline: Pipeline, contract: Pipeline['silver']['contract'] = {}): Pipeline =>
   definePipeline({
     ...pipeline,
@@ -106,7 +106,7 @@ describe('the plan of a changed model', () => {
     ]);
   });
 
-  // At each point, and by SIGKILL: pipelines.crash.test.ts.
+  // pipelines.crash.test.ts covers every failpoint with real SIGKILLs.
   it('killed: the tables are as they were, and the branch goes once no plan can need it', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
@@ -134,7 +134,7 @@ describe('the plan of a changed model', () => {
     const left = await refsOf(silver);
     expect(left).toEqual(['main', expect.stringMatching(/^scratch_/)]);
 
-    // It may belong to a plan that lives: the next one leaves it alone, and makes its own.
+    // The branch may belong to a running plan, so the next plan keeps it and creates its own.
     expect((await plan(changed(pipeline))).changes).toMatchObject(difference);
     expect(await refsOf(silver)).toEqual(left);
     expect((await plan(changed(pipeline), { lake: later(7) })).changes).toMatchObject(difference);

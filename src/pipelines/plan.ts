@@ -29,10 +29,11 @@ import type { PipelineDeps } from './types.ts';
 export type PipelinePlan = Awaited<ReturnType<typeof planPipeline>>;
 
 /**
- * What a run would do now, without doing it: windows, calls and cost; where a model changed, the rows that it adds,
- * changes and removes, on scratch branches of the tables that are dropped afterwards.
- * @throws PipelineError a run would end with it: the changed model does not fit the answers in bronze, or the tables
- * @throws ExpectedError the same of gold
+ * Previews a run: its windows, calls and cost. If a model changed, also the rows that it would add, change
+ * and remove, computed on scratch branches that are dropped afterwards.
+ * @throws PipelineError if a run would fail because the changed model does not fit the responses in bronze or
+ * the tables
+ * @throws ExpectedError if a gold model would fail
  */
 export const planPipeline = (
   deps: PipelineDeps,
@@ -45,7 +46,7 @@ export const planPipeline = (
       cadence: window.cadence,
       ...isoWindow(window),
       reason: window.reason,
-      // Each has one page at least: what is known before they are made.
+      // A lower bound, since each request has at least one page.
       calls: requestsOf(pipeline, window.cadence, window).length,
     }));
     const calls = windows.reduce((sum, window) => sum + window.calls, 0);
@@ -66,10 +67,10 @@ export const planPipeline = (
       pipeline: pipeline.name,
       windows,
       calls,
-      // By the pages that earlier readings of a request took.
+      // Estimated from the page counts of earlier runs.
       expectedPages,
       cost: expectedPages * (pipeline.costPerCall ?? 0),
-      // Silver's model changed: these windows are made anew from bronze, without a call.
+      // If the silver model changed: the windows that are rebuilt from bronze, without calling the source.
       rebuild: (sets ?? []).map((set) => ({ cadence: set.source, ...isoWindow(set) })),
       // Gold tables whose SQL changed.
       goldChanged,
@@ -119,13 +120,15 @@ const pagesARequest = async ({ pool }: PipelineDeps, { name }: Pipeline): Promis
 
 const track = trackColumns.map(({ name }) => name);
 
-/** Row-level differences of silver, and of the gold tables that follow it or whose SQL changed. */
+/**
+ * Returns the row-level differences of silver, and of the gold tables that depend on it or whose SQL changed.
+ */
 const modelChanges = async (
   deps: PipelineDeps,
   session: DuckSession,
   pipeline: Pipeline,
   graph: readonly GoldNode[],
-  /** `sets`: what silver is made anew from, where its model changed. */
+  /** `sets`: the capture sets to rebuild silver from, if its model changed. */
   { sets, goldChanged }: { sets: readonly CaptureSet[] | undefined; goldChanged: readonly string[] },
 ): Promise<{ table: string; difference: Difference }[]> => {
   if (!sets && goldChanged.length === 0) return [];
@@ -173,7 +176,7 @@ const proposedGold = async (session: DuckSession, node: GoldNode): Promise<Propo
   return { name: goldTable(node.name), select, schema: (table) => changedColumns(columns, table) };
 };
 
-/** How a table differs between two of its snapshots; `to` undefined: the present one. */
+/** Compares two snapshots of a table. If `to` is undefined, the current snapshot is used. */
 export const snapshotDifference = (
   deps: PipelineDeps,
   table: string,

@@ -2,7 +2,7 @@ import { describe, it } from 'vitest';
 import { replaysAgree } from '../../test/crash/pipeline-replay.ts';
 
 describe('recorded inputs in order, twice, shuffled and with overlaps give the same silver and gold', () => {
-  // Forty recordings of each: pipelines.crash.test.ts.
+  // pipelines.crash.test.ts runs 40 cases of each.
   it('windows', () => replaysAgree({ full: false, numRuns: 1, maxReadings: 2 }), 300_000);
   it(
     'full snapshots with deletions',

@@ -24,13 +24,14 @@ import { historyTable, quarantineTable, silverTable } from './transform/silver-t
 import type { PipelineDeps } from './types.ts';
 
 /**
- * Returns silver to how it was after a run (or before one), together with its watermark: later runs are undone, their
- * windows are holes that say so, their captures stay in bronze and out of silver. Gold follows.
+ * Restores silver and its watermark to the state after (or before) a run, then refreshes gold. Later runs are
+ * undone: their windows become holes, and their captures stay in bronze but are excluded from silver.
  *
  * If the snapshots of that time have expired, silver is rebuilt from bronze without the undone runs.
  *
- * The holes are not refilled by themselves: what was wrong may still be. `lastro pipeline run --refill` does it.
- * @throws ExpectedError there is no such run
+ * The holes are not refilled automatically, since the source may still be wrong. Use `lastro pipeline run
+ * --refill`.
+ * @throws ExpectedError if the run does not exist
  */
 export const rollbackPipeline = (
   deps: PipelineDeps,
@@ -73,7 +74,8 @@ export const rollbackPipeline = (
     await recordFreshness(deps, async () => session, pipeline, gold);
     if (ownError) throw ownError;
     for (const { error } of failures) deps.notice?.(error);
-    // `to`: the run that the tables stand after now; null: before the first one. `windows` are holes now.
+    // `to` is the run whose state was restored, or null for the state before the first run. `windows` are now
+    // holes.
     return { pipeline: pipeline.name, to: target?.runId ?? null, undone, windows, gold };
   });
 
@@ -99,7 +101,7 @@ const chooseRuns = async (
   const later = done.slice(keep);
   if (later.length === 0)
     throw new ExpectedError(`nothing to roll back: silver has not changed since run ${id}`, 1);
-  // A run that found nothing new has no snapshots of its own: those of the one before it hold.
+  // A run that found nothing new has no snapshots, so use those of the last run that has.
   return { target: done.slice(0, keep).findLast(({ snapshots }) => snapshots !== null), later };
 };
 
@@ -126,7 +128,10 @@ const returnTables = async (
   return { changes: isExpired ? [] : changes, isExpired, wasRetyped };
 };
 
-/** Only a rebuild gives the earlier type back to a widened column, or to a table that had no snapshot then. */
+/**
+ * Whether a column's type has ever changed. Only a rebuild restores the earlier type of a widened column, or
+ * of a table that had no snapshot then.
+ */
 const hadOtherTypes = ({ metadata }: Table): boolean =>
   currentSchema(metadata).fields.some(({ name, type }) =>
     metadata.schemas.some(({ fields }) =>
@@ -134,7 +139,10 @@ const hadOtherTypes = ({ metadata }: Table): boolean =>
     ),
   );
 
-/** A rebuild may have replaced columns since. The old files have values only for the old field ids. */
+/**
+ * Restores the snapshot's schema if a rebuild has since replaced columns, because the old files use the old
+ * field ids.
+ */
 const schemaOf = ({ metadata }: Table, schemaId: number | undefined): SchemaChange[] => {
   const earlier = metadata.schemas.find((schema) => schema['schema-id'] === schemaId);
   const present = new Set(currentSchema(metadata).fields.map(({ id }) => id));

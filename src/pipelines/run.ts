@@ -25,20 +25,20 @@ import type { PipelineDeps } from './types.ts';
 
 export type RunOptions = {
   readonly cadence?: CadenceName | undefined;
-  /** Also holes that an operator made. */
+  /** Also loads holes that an operator made. */
   readonly refill?: boolean | undefined;
-  /** Most windows to take; the rest is for the next run. */
+  /** Max windows to load. The rest is left for the next run. */
   readonly limit?: number | undefined;
-  /** Takes exactly these in place of what is due. */
+  /** Loads exactly these windows instead of the due ones. */
   readonly windows?: readonly DueWindow[] | undefined;
-  /** Only up to silver, or only what gold has to follow. Default: all. */
+  /** `silver` stops after silver; `gold` only refreshes stale gold tables. Default: all layers. */
   readonly layer?: 'silver' | 'gold' | undefined;
   /** Rebuilds silver and the pipeline's models even if nothing changed. */
   readonly rebuild?: boolean | undefined;
   readonly signal: AbortSignal;
 };
 
-/** What became of one window. */
+/** The outcome of one window. */
 export type WindowOutcome = {
   readonly runId: string;
   readonly cadence: CadenceName | 'silver';
@@ -59,9 +59,10 @@ export type PipelineRun = {
 };
 
 /**
- * Moves a pipeline on: whatever is due is captured into bronze, merged into silver and followed by gold. One run of a
- * pipeline at a time. Killed anywhere and run again, the tables are the same.
- * @throws LeaseHeldError @throws FenceLostError
+ * Runs a pipeline: captures the due windows into bronze, merges them into silver and refreshes gold. Only one
+ * run per pipeline is active at a time. A run that is killed and restarted produces the same tables.
+ * @throws LeaseHeldError
+ * @throws FenceLostError
  */
 export const runPipeline = (
   deps: PipelineDeps,
@@ -119,7 +120,7 @@ export const recordFreshness = async (
   }
 };
 
-/** Whether anything is to be done at all: most runs of a schedule find nothing, and take no lease for it. */
+/** Whether the run has any work. Most scheduled runs have none, and then skip taking the lease. */
 const hasWork = async (run: Unheld, options: RunOptions): Promise<boolean> =>
   options.windows !== undefined ||
   (await isSilverOwed(run, options)) ||
@@ -132,7 +133,11 @@ const isSilverOwed = async (
 ): Promise<boolean> =>
   rebuild || (await isModelChanged(pool, pipeline)) || (await waitingSets(pool, pipeline.name)).length > 0;
 
-/** @throws ExpectedError before anything is done @throws LeaseHeldError */
+/**
+ * Runs `work` under the pipeline's lease.
+ * @throws ExpectedError if the catalog does not support transactions
+ * @throws LeaseHeldError
+ */
 export const underLease = async <T>(
   { pool, lake }: PipelineDeps,
   pipeline: Pipeline,
@@ -158,13 +163,14 @@ type Unheld = Pick<LeasedPipeline, 'deps' | 'pipeline'>;
 const moveWindows = async (run: LeasedPipeline, options: RunOptions): Promise<WindowOutcome[]> => {
   const { deps, pipeline, signal } = run;
   const outcomes: WindowOutcome[] = [];
-  // A window whose processes were killed until no attempt was left can't be begun: it must not keep others from it.
+  // A window whose attempts were used up by killed runs cannot start. Abandon it, so that it does not block
+  // the others.
   await transaction(deps.pool, (tx) => ledger.abandonExhausted(tx, { pipeline: pipeline.name }));
   await abandonOutdatedSets(deps, pipeline);
   if (await isSilverOwed(run, options)) outcomes.push(await rebuildSilver(run, options.rebuild === true));
   const due = options.windows ?? (await dueOrChanged(deps, pipeline, options));
   const taken = due.slice(0, options.limit ?? due.length);
-  // Windows that are captured, and wait for the one rebuild that takes them all.
+  // Captured windows that wait for a single rebuild to merge them all.
   const deferred: WindowOutcome[] = [];
   for (const window of taken) {
     signal.throwIfAborted();
@@ -200,7 +206,10 @@ const mergeDeferred = async (
   ];
 };
 
-/** What an earlier run left between bronze and silver, or a model that changed: no answer is asked for. */
+/**
+ * Merges captures that an earlier run left unmerged, or rebuilds silver after a model change. It does not
+ * call the source.
+ */
 export const rebuildSilver = (held: LeasedPipeline, rebuild: boolean): Promise<WindowOutcome> => {
   const { deps, pipeline, session } = held;
   const { name } = pipeline;
@@ -228,7 +237,7 @@ const takeWindow = async (
   const { name, source } = pipeline;
   const { cadence, from, to } = due;
   const window = { from, to };
-  // What was asked for again by hand is no window that a schedule would take.
+  // A manual reload gets no restart input, since a scheduled run would not load that window.
   const input = due.reason === 'again' ? undefined : { pipeline: name, cadence };
   let runId = '';
   let interval: string | undefined;
@@ -280,7 +289,8 @@ const takeWindow = async (
     };
   } catch (error) {
     if (!(error instanceof PipelineError)) throw error;
-    // An empty success says nothing of other windows; an API that is down does.
+    // Too few records affect only this window. Other errors, such as an API outage, would hit the next ones
+    // too.
     const retryOthers = error instanceof ExpectationError;
     return { runId, cadence, from, to, state: 'failed', report: {}, error: error.message, retryOthers };
   }
@@ -297,7 +307,7 @@ const storedPages = ({ deps, pipeline, session }: LeasedPipeline) =>
 
 const progressEveryMs = 5_000;
 
-/** A line every few seconds, for who watches a long reading. */
+/** Returns a callback that counts pages and reports progress every few seconds. */
 const pageProgress = (
   { deps, pipeline }: LeasedPipeline,
   cadence: CadenceName,
@@ -314,11 +324,11 @@ const pageProgress = (
   };
 };
 
-/** How far a source is committed without a break, in its own terms. */
+/** Returns the source's watermark at the end of the contiguous completed windows. */
 const watermarkOf = async ({ pool }: PipelineDeps, pipeline: string, source: CadenceName) =>
   (await frontier(pool, { pipeline, source }))?.watermark ?? null;
 
-/** Tells the source how far it is committed. It is told again by the next run where this is lost. */
+/** Acknowledges the committed watermark to the source. If this fails, the next run acknowledges it. */
 const acknowledge = async (
   { deps, pipeline: { name, source } }: LeasedPipeline,
   cadence: CadenceName,
@@ -326,7 +336,7 @@ const acknowledge = async (
   if (source.kind !== 'custom' || !source.acknowledge) return;
   const watermark = await watermarkOf(deps, name, cadence);
   if (watermark === null) return;
-  // A source of the user's own may throw at once, or give no promise.
+  // Use try/await, because a custom source may throw synchronously or return no promise.
   try {
     await source.acknowledge(watermark, deps.env);
   } catch (error) {
@@ -336,7 +346,10 @@ const acknowledge = async (
 
 const maxAttempts = 5;
 
-/** Marks a window as running. Undefined: it is done, and the ledger moves only when the new answers are merged. */
+/**
+ * Marks a window as running and returns its interval id. For a completed window it returns undefined: the
+ * ledger then changes only when the new responses are merged.
+ */
 const beginWindow = async (
   tx: Tx,
   pipeline: string,

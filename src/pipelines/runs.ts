@@ -6,14 +6,14 @@ import { silverHash } from './definition/code-hash.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import type { CadenceName } from './definition/windows.ts';
 
-/** Kinds of runs in `runs`: of a pipeline up to silver, and of a gold table. */
+/** Run kinds in the `runs` table: a pipeline run up to silver, and the refresh of a gold table. */
 export const pipelineKind = 'pipeline';
 export const goldKind = 'gold';
 
-/** The job that has a worker share the typing of a run. */
+/** The job in which another worker helps to parse a run's responses. */
 export const pipelineAssist = assistKind(pipelineKind, 'docs/pipelines.md');
 
-/** What a run did: its counts. */
+/** The counts of a run. */
 export type RunReport = {
   readonly calls?: number;
   readonly bytes?: number;
@@ -28,16 +28,16 @@ export type RunReport = {
   readonly seconds?: number;
 };
 
-/** Where the tables and the watermark stood after a run: what a rollback to it puts back. */
+/** The table snapshots and silver state after a run, which a rollback to that run restores. */
 export type RunSnapshots = {
-  /** Snapshot of each table by name; null: it had none. */
+  /** Snapshot id of each table, by table name. Null if the table had none. */
   readonly tables: Readonly<Record<string, string | null>>;
   readonly seenTo: string | null;
   readonly changedTo: string | null;
   readonly codeHash: string;
 };
 
-/** What a run's record keeps of a pipeline. `inputHash` and `snapshots` come with its commit. */
+/** Pipeline details in a run's record. `inputHash` and `snapshots` are set at its commit. */
 export type RunDetails = {
   readonly window?: Window;
   readonly codeHash?: string;
@@ -61,7 +61,7 @@ export const runView = (run: Run) => {
   };
 };
 
-/** How a run of a pipeline begins its record. */
+/** Builds the initial record of a pipeline run. */
 export const newRun = (
   pipeline: string,
   source: CadenceName | 'silver',
@@ -72,7 +72,7 @@ export const newRun = (
 /** `contentId`: the second id that release 0.1.0 gave a run. */
 type DoneRun = { runId: string; contentId: string | null; snapshots: RunSnapshots | null };
 
-/** The runs that silver is made of, oldest first. One that found nothing new has no snapshots. */
+/** Returns a pipeline's completed runs, oldest first. A run that found nothing new has no snapshots. */
 export const doneRuns = async (db: Db, pipeline: string): Promise<DoneRun[]> => {
   const found = await db.query<DoneRun>(
     `SELECT run_id AS "runId", details ->> 'contentId' AS "contentId", details -> 'snapshots' AS snapshots FROM runs
@@ -82,7 +82,10 @@ export const doneRuns = async (db: Db, pipeline: string): Promise<DoneRun[]> => 
   return found.rows;
 };
 
-/** What silver was last made with. */
+/**
+ * The state of the last silver build: its code hash, and the fetch times of the newest merged response and of
+ * the last change.
+ */
 export type SilverState = {
   readonly codeHash: string;
   readonly seenTo: Date | null;
@@ -98,7 +101,7 @@ export const readSilverState = async (db: Db, pipeline: string): Promise<SilverS
   return row && { codeHash: row.code_hash, seenTo: row.seen_to, changedTo: row.changed_to };
 };
 
-/** Whether silver was made with another model than the pipeline has now: the next run makes it anew. */
+/** Whether the silver model has changed since the last build, in which case the next run rebuilds silver. */
 export const isModelChanged = async (db: Db, pipeline: Pipeline): Promise<boolean> => {
   const state = await readSilverState(db, pipeline.name);
   return state !== undefined && state.codeHash !== silverHash(pipeline);

@@ -5,7 +5,7 @@ import type { Pipeline } from './definition/declaration.ts';
 import type { Transport } from './extract/http.ts';
 import type { FailpointHook } from './fault-injection.ts';
 
-/** What pipelines work with. Made once, at the entry. */
+/** The dependencies of pipelines, created once at the entry point. */
 export type PipelineDeps = {
   readonly pool: Pool;
   readonly lake: Lake;
@@ -19,12 +19,12 @@ export type PipelineDeps = {
   readonly queryEngine?: (() => Promise<LakeEngine>) | undefined;
   /** Every declared pipeline: gold tables may read the silver of several. */
   readonly pipelines: readonly Pipeline[];
-  /** Parent of DuckDB's folders. */
+  /** Parent folder of DuckDB's temporary folders. */
   readonly stagingFolder: string;
   /** Other workers that may share the typing of a large run. */
   readonly assistance?: Assistance | undefined;
   readonly sleep?: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly failpoint?: FailpointHook;
-  /** Progress, for people. */
+  /** Receives human-readable progress messages. */
   readonly notice?: (message: string) => void;
 };

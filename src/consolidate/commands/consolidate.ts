@@ -27,7 +27,7 @@ export const consolidateCommand = async (
   const { signal } = context;
   const limits = limitsOf(options);
   const source = await openSource(place, s3Options(context.config()));
-  // The threads start and list while DuckDB and the lake are loaded, so this file imports neither.
+  // The reader threads start listing while DuckDB and the lake load, so this file imports neither.
   const readers = openReaders({ source, limits: limits.read, signal });
   try {
     const { planOrRun } = await import('./run.ts');

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { ConsolidateInput } from '../jobs.ts';
 
-/** What a command line says of a run. */
+/** Command-line options of a run. */
 export type RunOptions = Partial<ConsolidateInput> & {
   readonly waitMinutes: number;
   readonly dryRun?: boolean;
@@ -9,7 +9,7 @@ export type RunOptions = Partial<ConsolidateInput> & {
   readonly every?: number;
 };
 
-/** What starts a run again, from whatever folder. */
+/** Builds the input that can restart a run from any working directory. */
 export const inputOf = (
   source: string,
   table: string,

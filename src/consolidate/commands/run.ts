@@ -36,7 +36,7 @@ export const planOrRun = (
   });
 };
 
-/** One run, or with `--every` runs until the command is stopped. The first one uses `readers`. */
+/** Runs once, or repeatedly with `--every` until stopped. Only the first run uses `readers`. */
 const runAgainAndAgain = async (
   context: CliContext,
   deps: CommandDeps,
@@ -53,19 +53,19 @@ const runAgainAndAgain = async (
       await showSummary(context, runId, summary, options);
     } catch (error) {
       progress.end();
-      // On a schedule the next run takes what this one left; the incident is open.
+      // With `--every`, the next run picks up the remaining files. An incident has already been opened.
       if (options.every === undefined || signal.aborted) throw error;
       progress.notice(`the run failed: ${messageOf(error)}`);
     }
     if (options.every === undefined) return;
-    // Otherwise done when the command ends.
+    // Publish now; by default this happens only when the command ends.
     await deps.publishChanged();
     await sleep(options.every * 60_000, undefined, { signal }).catch(() => {});
     if (signal.aborted) return;
   }
 };
 
-/** Nested JSON shrinks to about this part of itself in Parquet with zstd; measured on webhooks and on order events. */
+/** Approximate size of zstd Parquet relative to nested JSON input, measured on webhooks and order events. */
 const outputPerInput = 1 / 5.5;
 
 const showPlan = (

@@ -15,7 +15,7 @@ export const runsCommand = async (
   await writeOutput(context, json, runs, runs.map(showRun).join('\n') || 'No runs.');
 };
 
-/** A run as `--json` has it. */
+/** Converts a run to its `--json` form. */
 const tableRun = (run: Run) => {
   const { runId, subject: table, kind, source, state, startedAt, finishedAt, error } = run;
   const counts = run.counts as Summary | null;

@@ -26,7 +26,7 @@ export const addScheduleCommand = async (
   if (cron === undefined || table === undefined) {
     throw new ExpectedError('expected --table namespace.name and --cron "…"; see --help');
   }
-  // What is wrong is said now, to who declares it, and not at night.
+  // Validate now, so that errors reach the person who adds the schedule instead of failing a later run.
   parseTableName(table);
   const source = await openSource(place, s3Options(context.config()));
   if (partition !== undefined) parsePartitionBy(partition);

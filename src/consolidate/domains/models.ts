@@ -10,7 +10,7 @@ import { messageOf } from '../../shared/errors.ts';
 export type DomainTest = { readonly name: string; readonly sql: string };
 
 /**
- * A processed table, as a file `<domain>.sql` says it:
+ * A SQL model over the events, defined by a file `<domain>.sql`:
  *
  * ```sql
  * -- key: pull_request_id, day
@@ -21,18 +21,18 @@ export type DomainTest = { readonly name: string; readonly sql: string };
  * SELECT * FROM result WHERE author IS NULL
  * ```
  *
- * `events` holds the events of the days that changed: the columns of the events' table, `day` (of ingestion, UTC)
- * and `payload` (the document as JSON; null where DuckDB cannot parse it, such as a lone surrogate). The result must carry `day` too: its table is partitioned by it, and a
- * day is always replaced whole.
+ * `events` has the events of the changed days: the columns of the events table, `day` (of ingestion, UTC) and
+ * `payload` (the document as JSON; null if DuckDB cannot parse it, e.g. a lone surrogate). The result must
+ * include `day`: its table is partitioned by it, and a day is always replaced as a whole.
  */
 export type Domain = {
   /** Name of the file without `.sql`: lower-case letters, digits and `_`. */
   readonly name: string;
   readonly sql: string;
-  /** Columns that no two rows share and that are never null; with `day` among them, unique within a day. */
+  /** Unique, non-null key columns. If they include `day`, the others need only be unique within a day. */
   readonly key: readonly string[];
   readonly tests: readonly DomainTest[];
-  /** Send each changed record as a message. */
+  /** Whether to send each changed record as a message. */
   readonly feedback: boolean;
   /** JSON Schema of a changed record, from `<domain>.schema.json`. */
   readonly schema: object | undefined;
@@ -40,9 +40,11 @@ export type Domain = {
   readonly dialect?: Dialect | undefined;
   /** From `-- readers: lake`, `admin` or a list of areas. */
   readonly readers?: Readers | undefined;
-  /** From `-- declassify: reason`: it does not inherit the masks and row filter of the events. */
+  /**
+   * From `-- declassify: reason`. If set, the model does not inherit the masks and row filter of the events.
+   */
   readonly declassify?: string | undefined;
-  /** Changes whenever the model does. */
+  /** SHA-256 of the model's file. */
   readonly hash: string;
 };
 
@@ -71,8 +73,8 @@ const readersOf = (file: string, text: string | undefined): Readers | undefined 
 };
 
 /**
- * Reads one model.
- * @throws ExpectedError naming the file and what is missing
+ * Parses one SQL model file.
+ * @throws ExpectedError naming the file and the problem
  */
 export const parseDomain = (file: string, text: string, schema?: object): Domain => {
   const name = basename(file, '.sql');
@@ -117,8 +119,8 @@ export const parseDomain = (file: string, text: string, schema?: object): Domain
 };
 
 /**
- * Reads every model of a folder, by name.
- * @throws ExpectedError for a folder that is not there, or a model that is not valid
+ * Loads every SQL model in a folder, sorted by name.
+ * @throws ExpectedError if the folder does not exist or a model is invalid
  */
 export const loadDomains = async (folder: string): Promise<Domain[]> => {
   const names = await readdir(folder).catch(() => undefined);

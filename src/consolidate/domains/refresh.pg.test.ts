@@ -56,7 +56,7 @@ describe('domains', () => {
     expect(changes).toHaveLength(5);
     expect(changes.map(({ body }) => body as string).join()).toContain('"n":9007199254740993');
 
-    // Another model builds it anew, with new columns.
+    // A changed model rebuilds the table, with new columns.
     const wider = parseDomain(
       'simple.sql',
       `-- key: day, n
@@ -139,7 +139,8 @@ describe('rollback', () => {
       '{"n":2,"v":"b"}',
     ]);
 
-    // It leaves no domain behind that it was not given, and builds one whole whose model has changed.
+    // A model omitted from the rollback catches up in the next run, and a model whose SQL changed is fully
+    // rebuilt.
     await rollbackRun(fixture.deps, { runId: again.runId });
     const next = await fixture.run({ ...deps, clock: dayLater(1) });
     expect((await fixture.rows('kconnect.simple')).map((row) => row.n).sort()).toEqual([1n, 2n]);

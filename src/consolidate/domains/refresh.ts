@@ -23,7 +23,10 @@ export type DomainDeps = ModelDeps & { readonly feedbackTopic?: string };
 
 const grouping = 'ingestion day';
 
-/** For a change of the events' table: the domains need to recompute only the day on which these rows were ingested. */
+/**
+ * Returns the `groups` of a change to the events table, so that SQL models recompute only the ingestion day
+ * of these rows.
+ */
 export const changedDay = (ingestedAt: Date): Pick<Change, 'groups'> => ({
   groups: { [grouping]: [ingestedAt.toISOString().slice(0, 10)] },
 });
@@ -34,7 +37,10 @@ const payloadSql = {
   portable: '',
 };
 
-/** A domain as a model of the lake: `kconnect.events` and the domain `pull_requests` make `kconnect.pull_requests`. */
+/**
+ * Converts a domain to a lake SQL model. The domain `pull_requests` over `kconnect.events` becomes
+ * `kconnect.pull_requests`.
+ */
 const modelOf = (eventsTable: string, domain: Domain, exceptRun?: string): SqlModel => ({
   ...domain,
   table: `${eventsTable.slice(0, eventsTable.lastIndexOf('.'))}.${domain.name}`,
@@ -101,7 +107,7 @@ export const refreshDomains = async (
   if (failures.length > 0) throw failures[0];
 };
 
-/** `changeId` makes the ids of the commit and of its messages. */
+/** `changeId` is the prefix of the ids of the commit and its messages. */
 type DomainRun = Pick<TableRun, 'runId' | 'table'> & { readonly changeId: string };
 
 /**
@@ -169,7 +175,7 @@ const build = async (
   };
 };
 
-/** The rows that the table does not have yet. A day that is rebuilt announces only what differs. */
+/** Returns the rows that are not yet in the table, so that a rebuilt day announces only its differences. */
 const changedRecords = async (
   { session }: DomainDeps,
   domain: Domain,

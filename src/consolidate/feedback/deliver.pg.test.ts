@@ -58,16 +58,16 @@ const dueNow = () =>
 describe('feedback', () => {
   it('tells each batch and each changed record, whatever the broker does; what breaks its schema goes to the dead letters, once', async () => {
     await fill();
-    // The broker is down, and the lake did not wait for it.
+    // The broker is down; the lake commit succeeded regardless.
     const kafka = openKafka({ brokers: [`127.0.0.1:${await freePort()}`], timeoutMs: 300 });
     const delivered = await deliver(kafka.send);
     await kafka.close();
     expect(delivered).toMatchObject({ sent: 0, pending: 3, error: expect.any(String) });
     const { sent, send } = collect();
-    // The head is not due yet, and nothing overtakes it.
+    // The first message is not due yet, and later ones do not overtake it.
     expect(await deliver(send)).toMatchObject({ sent: 0, pending: 3 });
     await dueNow();
-    // What an acknowledgement is lost of is sent again, under the same ids.
+    // Messages whose acknowledgement was lost are sent again with the same ids.
     await deliver(async (messages) => {
       await send(messages);
       throw new Error('connection lost');
@@ -133,7 +133,9 @@ describe('feedback', () => {
 
 type Incident = Record<string, string>;
 
-/** The Table API's part that is used, with incidents in memory. */
+/**
+ * Starts a stand-in for the subset of the ServiceNow Table API that Lastro uses, with incidents in memory.
+ */
 const startServiceNow = async () => {
   const incidents: Incident[] = [];
   const server = createServer(async (request, response) => {

@@ -11,7 +11,7 @@ export type KafkaMessage = {
   readonly headers: Readonly<Record<string, string>>;
 };
 
-/** Sends messages and resolves when the broker has them on every replica that it waits for. */
+/** Sends messages, and resolves when all required replicas have acknowledged them. */
 export type SendMessages = (messages: readonly KafkaMessage[]) => Promise<void>;
 
 export type FeedbackDeps = {
@@ -24,9 +24,9 @@ export type FeedbackDeps = {
 
 export type Delivered = {
   readonly sent: number;
-  /** Not sent but put, with the reason, into the dead-letter topic. */
+  /** Number of messages sent to the dead-letter topic instead, with the reason. */
   readonly dead: number;
-  /** What waits still, and why the last attempt failed. */
+  /** Number of messages still pending. `error` says why the last attempt failed. */
   readonly pending: number;
   readonly error?: string;
 };
@@ -40,21 +40,23 @@ type Row = {
 };
 
 const pageSize = 100;
-/** Brokers refuse more by default; a message that never fits must not hold up those behind it. */
+/** Brokers reject larger messages by default, and an oversized message must not block later ones. */
 const maxMessageBytes = 900_000;
 /**
- * What is sent at once to a partition is one batch to the broker, which must not be larger either. A third of it: a dead
- * letter quotes its message, and may be twice as long.
+ * Max bytes per send. The messages for one partition form one broker batch, which has the same size limit as
+ * a message. This is a third of that limit, because a dead letter quotes its message and may be twice as
+ * long.
  */
 const maxPageBytes = 300_000;
 const retryLimitSeconds = 900;
 
 /**
- * Sends the feedback that is owed, in the order in which it was stored, one deliverer at a time. Each message is
- * checked against its JSON Schema first; one that fails goes to the dead-letter topic with the reason, once, and is never looked
- * at again. A broker that is down leaves all as it is for a later call, with growing waits.
+ * Sends pending feedback in insertion order, under a lease. Each message is first validated against its JSON
+ * Schema; an invalid one goes to the dead-letter topic once, with the reason, and is not retried. If the
+ * broker is down, messages stay pending for a later call, with exponential backoff.
  *
- * A message may arrive twice (its acknowledgement was lost): its id, in the body and in the header `id`, is the same.
+ * A message may arrive twice if its acknowledgement was lost. Both copies have the same id, in the body and
+ * in the header `id`.
  */
 export const deliverFeedback = async (deps: FeedbackDeps): Promise<Delivered> => {
   const lease = {
@@ -99,7 +101,10 @@ const deliverPages = async (deps: FeedbackDeps & { signal: AbortSignal }): Promi
   }
 };
 
-/** The oldest messages, if the oldest is due: later ones never overtake it. One that is large goes alone. */
+/**
+ * Returns the oldest pending messages if the first is due, which preserves order. A large message gets its
+ * own page.
+ */
 const nextPage = async (db: Db): Promise<Row[]> => {
   const found = await db.query<Row & { due: boolean }>(
     `SELECT message_id, topic, key, schema, body::text AS body, next_attempt_at <= clock_timestamp() AS due
@@ -149,14 +154,14 @@ const markSent = async (
   );
 };
 
-/** What went out long ago serves nobody, and its records may be personal. */
+/** Deletes messages sent over 30 days ago: they are no longer needed and may contain personal data. */
 const forgetOld = async (db: Db): Promise<void> => {
   await db.query(
     `DELETE FROM consolidate_feedback WHERE state <> 'pending' AND sent_at < now() - interval '30 days'`,
   );
 };
 
-/** Only the head waits: while it is not due, nothing behind it is sent. */
+/** Delays the first message with exponential backoff. Later messages are not sent until it is due. */
 const postpone = async (db: Db, rows: readonly Row[], error: string): Promise<void> => {
   await db.query(
     `UPDATE consolidate_feedback SET attempts = attempts + 1, error = $2,

@@ -4,8 +4,7 @@ import { kafkaFailure, kafkaOptions } from '../../platform/kafka/client.ts';
 import type { SendMessages } from './deliver.ts';
 
 /**
- * A producer on the brokers (`host:port`, …). It connects at the first message. Every message waits for all in-sync
- * replicas.
+ * Opens a Kafka producer, which connects on the first message. Every message waits for all in-sync replicas.
  */
 export const openKafka = ({
   timeoutMs = 10_000,

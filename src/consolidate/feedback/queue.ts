@@ -1,6 +1,6 @@
 import type { Tx } from '../../platform/postgres/pool.ts';
 
-/** A message to the event layer, owed from the commit that it tells of. */
+/** An outbox message for Kafka, stored in the commit that it describes. */
 export type Feedback = {
   /** Consumers drop ids that they have seen. */
   readonly id: string;
@@ -10,11 +10,11 @@ export type Feedback = {
   readonly key: string;
   /** Name of the JSON Schema that the body must satisfy before it is sent. */
   readonly schema: string;
-  /** JSON text: what is sent keeps every digit of its numbers. */
+  /** JSON text, so that large numbers keep their precision. */
   readonly body: string;
 };
 
-/** Stores messages in the transaction of what they tell of. A second message with the same id is not stored. */
+/** Stores messages in the transaction of the change that they describe. Duplicate ids are ignored. */
 export const queueFeedback = async (tx: Tx, ...messages: readonly Feedback[]): Promise<void> => {
   await tx.query(
     `INSERT INTO consolidate_feedback (message_id, run_id, topic, key, schema, body)

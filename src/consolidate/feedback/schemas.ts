@@ -27,7 +27,7 @@ const batchSchema = z.strictObject({
   }),
 });
 
-/** What is told of each committed batch. */
+/** Body of the feedback message sent for each committed batch. */
 export type BatchBody = z.output<typeof batchSchema>;
 
 const rolledBackSchema = z.strictObject({
@@ -40,12 +40,15 @@ const rolledBackSchema = z.strictObject({
   rows: count,
 });
 
-/** What is told when a run was undone: whoever acted on its batches has to undo that. */
+/**
+ * Body of the feedback message for a rolled-back run. Consumers that acted on its batches must undo those
+ * actions.
+ */
 export type RolledBackBody = z.output<typeof rolledBackSchema>;
 
 const nonEmpty = { type: 'string', minLength: 1 };
 
-/** Of a domain's changed record, which has a schema of its own. */
+/** Builds the JSON Schema of a changed-record message, given the schema of the record. */
 const changeSchema = (record: object): object => ({
   $schema: 'https://json-schema.org/draft/2020-12/schema',
   type: 'object',
@@ -62,16 +65,16 @@ const changeSchema = (record: object): object => ({
   },
 });
 
-/** Why a body is not what its schema says; undefined: it is. */
+/** Validates a message body against a named schema. Returns the error text, or undefined if it is valid. */
 export type CheckBody = (schema: string, body: unknown) => string | undefined;
 
 /**
- * Compiles the schemas of the messages. A domain's records are checked against its own `<domain>.schema.json`,
- * where there is one.
- * @throws Error for a schema that is none
+ * Compiles the message schemas. A domain's records are validated against its `<domain>.schema.json`, if it
+ * has one.
+ * @throws Error if a schema is invalid
  */
 export const feedbackChecks = (domains: readonly Domain[] = []): CheckBody => {
-  // Other people's schemas may hold words that Ajv does not know, formats above all: they are no error.
+  // User schemas may contain keywords and formats that Ajv does not know, so strict mode is off.
   const ajv = new Ajv2020({ allErrors: true, strict: false, validateFormats: false });
   const compiled = new Map(
     Object.entries({ batch: batchSchema, rolled_back: rolledBackSchema }).map(([name, schema]) => [

@@ -4,7 +4,7 @@ import { bucketPage, type FetchPage, listBucket } from './bucket.ts';
 import type { ListedFolder } from './listing.ts';
 import { textAt } from './packed-strings.ts';
 
-/** S3's listing over some keys, in pages. */
+/** Fakes S3's paginated listing over the given keys. */
 const bucket = (keys: readonly string[], pageSize: number) => {
   const requests: string[] = [];
   const look: FetchPage = async ({ prefix, byFolder, token }) => {
@@ -75,7 +75,7 @@ describe('a bucket', () => {
       'folders of topics/t/day=21/',
       'folders of topics/t/day=21/hour=0000/',
     ]);
-    // Then the other two pages of this hour, and the three of each hour beside it.
+    // The rest are the other two pages of this hour, and three pages for each of the other hours.
     expect(requests).toHaveLength(6 + 2 + 3 * 3);
   });
 

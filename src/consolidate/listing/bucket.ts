@@ -4,10 +4,10 @@ import type { AwsCredentials } from '../../platform/store/sigv4.ts';
 import { type ListedFolder, openListedFolder, syntheticVersion } from './listing.ts';
 import { listingError, type Source } from './source.ts';
 
-/** One page of a listing: its objects by folder, and the folders that it shows apart. */
+/** One page of a listing: its objects grouped by folder, and its subfolders (common prefixes). */
 export type BucketPage = {
   readonly listed: readonly ListedFolder[];
-  /** Folder of the first object, hidden ones too; absent: the page shows none. */
+  /** Folder of the first object, even if hidden. Absent if the page has no objects. */
   readonly firstFolder?: string;
   readonly below: readonly string[];
   readonly token?: string;
@@ -26,7 +26,7 @@ export const listObjects = async (
   signal: AbortSignal,
 ): Promise<void> => {
   try {
-    // Loaded only where they are used: most of what a command loads would be these.
+    // Imported lazily, because these modules would dominate the command's startup time.
     const [{ openS3Get }, { s3Location }] = await Promise.all([
       import('../../platform/store/s3-get.ts'),
       import('../../platform/store/s3-location.ts'),
@@ -48,18 +48,21 @@ export const listObjects = async (
   }
 };
 
-/** A page with keys of more folders than this is of a source whose folders are small: asking for each would cost more. */
+/**
+ * If a page spans more folders than this, the folders are small, and listing each separately would cost more
+ * requests.
+ */
 const foldersOfPage = 10;
 
 /**
- * Lists every object of a bucket, in no order; a folder comes once for each page that shows some of it. A listing in pages
- * gives each page only after the one before it (70 pages of 1,000 keys take seven seconds and more on AWS), so where there
- * is much, folders are listed side by side:
+ * Lists every object of a bucket, in no particular order. A folder is reported once for each page that
+ * contains part of it. Pagination is sequential (70 pages of 1,000 keys take at least seven seconds on AWS),
+ * so large folders are listed in parallel.
  *
- * A page comes first. If it is all, or its first key lies in the folder itself, or its keys are of many small folders, the
- * pages after it follow. Otherwise the folders on the way to its first key are looked into at once, and each folder beside
- * that way is listed in the same manner.
- * @throws what `look` throws
+ * The first page decides. If it is the only page, its first key is directly under the prefix, or it spans
+ * many small folders, the remaining pages are fetched in sequence. Otherwise all ancestor folders of its
+ * first key are listed concurrently, and their other subfolders are listed recursively in the same way.
+ * @throws any error of `fetchPage`
  */
 export const listBucket = async (
   look: FetchPage,
@@ -105,7 +108,7 @@ export const listBucket = async (
         for (const below of folders) {
           if (parents.includes(below)) continue;
           const walked = walk(below);
-          // Its failure counts where it is awaited, which an earlier failure may prevent.
+          // Avoids an unhandled rejection if an earlier failure prevents this promise from being awaited.
           walked.catch(() => {});
           siblings.push(walked);
         }
@@ -122,7 +125,7 @@ export const listBucket = async (
   }
 };
 
-/** `prefix`, and the folders from there down to that one, which lies in it. */
+/** Returns `prefix` and each folder on the path from it down to `folder`. */
 const foldersTo = (prefix: string, folder: string): string[] => {
   const folders = [prefix];
   for (let slash = folder.indexOf('/', prefix.length); slash >= 0; slash = folder.indexOf('/', slash + 1)) {
@@ -131,7 +134,7 @@ const foldersTo = (prefix: string, folder: string): string[] => {
   return folders;
 };
 
-/** A page's objects by folder. Hidden folders are left out. */
+/** Groups a page's objects by folder, omitting hidden folders. */
 export const bucketPage = ({ objects, folders: below, token }: ListPage): BucketPage => {
   const folders = new Map<string, ReturnType<typeof openListedFolder>>();
   const folderOf = (key: string): string => key.slice(0, key.lastIndexOf('/') + 1);

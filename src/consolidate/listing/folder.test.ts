@@ -23,7 +23,7 @@ it('lists files and folders, but none that are hidden or links, and says what it
   expect(versionAt(folder, 0)).toMatch(/^2-\d+/);
   expect(below).toEqual(['in/below/']);
   expect(problem).toBeUndefined();
-  // Not every file system has such names.
+  // Some file systems do not allow names that are not UTF-8.
   expect([1, undefined]).toContain(unnamed);
   expect(openFolderLister(files)('gone/')).toMatchObject({
     below: [],

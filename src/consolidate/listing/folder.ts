@@ -5,13 +5,13 @@ import { type ListedFolder, openListedFolder } from './listing.ts';
 
 export type FolderListing = {
   readonly folder: ListedFolder;
-  /** Paths of the folders in it. */
+  /** Paths of the subfolders. */
   readonly below: readonly string[];
-  /** Why it could not be looked into: it is left for a later run. */
+  /** Error message if the folder could not be read. It is then deferred to a later run. */
   readonly problem?: string;
-  /** Files whose names are not UTF-8: no key could name them. */
+  /** Number of files skipped because their names are not UTF-8 and so cannot be keys. */
   readonly unnamed?: number;
-  /** The folder has more entries: ask for it again. */
+  /** Set if the folder has more entries. List it again to get the next page. */
   readonly more?: true;
 };
 
@@ -57,11 +57,11 @@ const look = (
   for (; entries < maxEntries; entries++) {
     const entry = directory.readSync();
     if (!entry) break;
-    // `_temporary`, `.lastro-writes`: what Hive's convention and half-written files hide.
+    // Skip hidden folders such as `_temporary` (Hive's convention) and `.lastro-writes` (incomplete files).
     if (entry.isDirectory() && !/^[._]/.test(entry.name)) below.push(`${path}${entry.name}/`);
     if (!entry.isFile()) continue;
     const found = lstatSync(absolute + entry.name, { throwIfNoEntry: false });
-    // Such a name comes with U+FFFD in place of its bytes, and is not found by it.
+    // Invalid UTF-8 in a name is decoded as U+FFFD, so the file cannot be found under that name.
     if (!found && entry.name.includes('\ufffd')) unnamed++;
     if (found) folder.add({ name: entry.name, size: found.size, modified: found.mtimeMs });
   }

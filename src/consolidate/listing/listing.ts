@@ -1,31 +1,39 @@
 import { blocksOf, openTextList, receivedTexts, type TextList, textAt } from './packed-strings.ts';
 
-/** One folder of the source and the objects in it. Seventy thousand of them take 3 MB, beyond the collector's reach. */
+/**
+ * One source folder and its objects, packed in buffers. 70,000 objects take 3 MB, outside the JavaScript
+ * heap.
+ */
 export type ListedFolder = {
-  /** Relative to the source, `/` at the end; empty for the source itself. */
+  /** Path relative to the source, with a trailing `/`. Empty for the source itself. */
   readonly path: string;
   readonly names: TextList;
   readonly sizes: Float64Array;
   /** Milliseconds since 1970. */
   readonly modified: Float64Array;
-  /** Absent: the place has none. */
+  /** ETags of the objects. Absent if the source has none. */
   readonly etags?: TextList;
 };
 
-/** Changes whenever the object is written again: its ETag, or size and time of the last write. */
+/**
+ * Returns an object's version, which changes on every overwrite: its ETag, or its size and modification time.
+ */
 export const versionAt = ({ sizes, modified, etags }: ListedFolder, index: number): string =>
   etags ? textAt(etags, index) : `${sizes[index]}-${modified[index]}`;
 
 /** The version of an object whose store has no ETag. It is a weak ETag, so only Lastro compares it. */
 export const syntheticVersion = (size: number, modified: number): string => `W/${size}-${modified}`;
 
-/** The ETag that a version is, where a GET can ask for it: a weak one names no bytes (RFC 9110, 8.8.1). */
+/**
+ * Returns the version if it is a strong ETag, usable in a conditional GET. A weak ETag does not identify
+ * exact bytes (RFC 9110, 8.8.1).
+ */
 export const comparableEtag = (version: string | undefined): string | undefined =>
   version?.startsWith('W/') ? undefined : version;
 
 export type ListedObject = { name: string; size: number; modified: number; etag?: string };
 
-/** Gathers the objects of a folder. Either all have an ETag, or none has. */
+/** Creates a builder for a folder's listing. Either all objects have an ETag, or none does. */
 export const openListedFolder = (path: string) => {
   const names = openTextList();
   const sizes: number[] = [];
@@ -51,14 +59,14 @@ export const openListedFolder = (path: string) => {
   };
 };
 
-/** What to hand over when a folder is sent to another thread, so that nothing is copied. */
+/** Returns a folder's buffers as a `postMessage` transfer list, to avoid copying them. */
 export const folderBlocks = ({ names, sizes, modified, etags }: ListedFolder): ArrayBuffer[] => [
   ...blocksOf(names),
   ...([sizes.buffer, modified.buffer] as ArrayBuffer[]),
   ...(etags ? blocksOf(etags) : []),
 ];
 
-/** A folder that came from another thread. */
+/** Restores the Buffers of a folder received from another thread. */
 export const receivedFolder = (folder: ListedFolder): ListedFolder => ({
   ...folder,
   names: receivedTexts(folder.names),

@@ -2,11 +2,11 @@
 export type KafkaPosition = {
   readonly topic: string;
   readonly partition: number;
-  /** Offset of the file's first document; the others follow one by one. */
+  /** Offset of the file's first document. The others have consecutive offsets. */
   readonly offset: number;
 };
 
-/** `json`: one document, or one a line. `lines`: one a line. */
+/** `json`: one document, or one per line. `lines`: always one per line. */
 export type DocumentFormat = 'json' | 'lines';
 
 export type ObjectName = {
@@ -14,18 +14,24 @@ export type ObjectName = {
   readonly kafka: KafkaPosition | undefined;
 };
 
-/** `topics/<t>/partition=<p>/<t>+<p>+<start offset, ten digits>.json`: the last part says it all. */
+/**
+ * Confluent's connector: matches the file name of `topics/<t>/partition=<p>/<t>+<p>+<start offset, ten
+ * digits>.json`.
+ */
 const confluent = /^(?<topic>[\w.-]+)\+(?<partition>\d+)\+(?<offset>\d{10,})$/;
 
 /** Aiven's connector: `<t>-<p>-<start offset>`, with or without an extension. */
 const aiven = /^(?<topic>[\w.-]*[A-Za-z_][\w.-]*)-(?<partition>\d+)-(?<offset>\d+)$/;
 
-/** `report-2026-11`, `events-2026-11-22`: a date, not a partition and an offset. */
+/**
+ * Matches names that end in a date (`report-2026-11`, `events-2026-11-22`), which is not a partition and an
+ * offset.
+ */
 const dated = /(?:^|[-_.])(?:19|20|21)\d{2}-(?:0[1-9]|1[0-2])(?:-(?:0[1-9]|[12]\d|3[01]))?$/;
 
 const extension = /\.(?<kind>json|jsonl|ndjson)(?:\.gz)?$/i;
 
-/** What `store.kafka.keys` and `store.kafka.headers` write beside each file of values. */
+/** Matches the files that `store.kafka.keys` and `store.kafka.headers` write next to each file of values. */
 const keysOrHeaders = /\+\d+\+\d{10,}\.(?:keys|headers)\.\w+(?:\.gz)?$/;
 
 /** Whether a file holds the keys or headers of another file's events, and so no events of its own. */
@@ -45,14 +51,14 @@ const toPlace = (stem: string): KafkaPosition | undefined => {
 };
 
 /**
- * Reads the last part of an object's key. Undefined: not for us. That is a name without one of the extensions
- * (`.json`, `.jsonl`, `.ndjson`, each also with `.gz`) that is not Aiven's either, and a name that begins with
- * `_` or `.`, which Hive's convention and half-written files use.
+ * Parses the last segment of an object key. Returns undefined if the object is not input: its name starts
+ * with `_` or `.` (Hive's convention, incomplete files), or it has no JSON extension (`.json`, `.jsonl`,
+ * `.ndjson`, optionally with `.gz`) and is not a Kafka Connect data file.
  */
 export const parseObjectName = (name: string): ObjectName | undefined => {
   if (name.startsWith('_') || name.startsWith('.') || isKeysOrHeaders(name)) return undefined;
   if (name.endsWith('.avro')) {
-    // Only Kafka Connect's: other Avro files, such as Iceberg's manifests, hold no events.
+    // Accept only Kafka Connect's Avro files. Others, such as Iceberg manifests, contain no events.
     const kafka = confluent.test(name.slice(0, -5)) ? toPlace(name.slice(0, -5)) : undefined;
     return kafka && { format: 'lines', kafka };
   }

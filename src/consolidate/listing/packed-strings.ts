@@ -1,11 +1,11 @@
 /**
- * Many short texts as one block of bytes: a third of the memory of as many strings, none of it the garbage collector's,
- * and handed from thread to thread without a copy.
+ * Many short strings packed into one buffer. It needs a third of the memory of separate strings, lives
+ * outside the JavaScript heap, and can be transferred between threads without a copy.
  */
 export type TextList = {
-  /** UTF-8, one text after the other. */
+  /** The concatenated strings, in UTF-8. */
   readonly bytes: Buffer;
-  /** Where each text ends. */
+  /** End offset of each string in `bytes`. */
   readonly ends: Uint32Array;
 };
 
@@ -25,7 +25,7 @@ export const openTextList = (): { push: (text: string) => void; list: () => Text
       ends.push(filled);
     },
     list: () => {
-      // A block of its own size: what is sent to another thread is the whole block.
+      // Copy to a buffer of the exact size, because a transfer to another thread sends the whole buffer.
       const exact = Buffer.allocUnsafeSlow(filled);
       bytes.copy(exact, 0, 0, filled);
       return { bytes: exact, ends: Uint32Array.from(ends) };
@@ -33,11 +33,11 @@ export const openTextList = (): { push: (text: string) => void; list: () => Text
   };
 };
 
-/** What to hand over when a list is sent to another thread. */
+/** Returns a list's buffers as a `postMessage` transfer list. */
 export const blocksOf = ({ bytes, ends }: TextList): ArrayBuffer[] =>
   [bytes.buffer, ends.buffer] as ArrayBuffer[];
 
-/** A list that came from another thread, where its bytes have become a plain array. */
+/** Restores a list received from another thread, where its Buffer arrives as a plain Uint8Array. */
 export const receivedTexts = ({ bytes, ends }: TextList): TextList => ({
   bytes: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength),
   ends,
@@ -49,6 +49,6 @@ const startOf = ({ ends }: TextList, index: number): number =>
 export const textAt = (list: TextList, index: number): string =>
   list.bytes.toString('utf8', startOf(list, index), list.ends[index]);
 
-/** By bytes, which is by code point. */
+/** Compares two packed strings bytewise, which for UTF-8 is code point order. */
 export const compareTexts = (a: TextList, i: number, b: TextList, j: number): number =>
   a.bytes.compare(b.bytes, startOf(b, j), b.ends[j], startOf(a, i), a.ends[i]);

@@ -5,21 +5,21 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
 import type { S3Options } from '../../platform/store/s3.ts';
 
-/** Where the small files lie. Plain data: each worker thread opens it anew. */
+/** Location of the input files. It is plain data, so that each worker thread can open it itself. */
 export type Source =
   | { readonly kind: 'directory'; readonly url: string; readonly root: string }
   | { readonly kind: 's3'; readonly url: string; readonly s3: Omit<S3Options, 'clock'> };
 
-/** How a source in S3 is reached. */
+/** Returns the connection options for an S3 source. */
 export const s3Options = (config: Config): Omit<S3Options, 'clock'> => ({
   region: config.AWS_REGION,
   endpoint: config.AWS_ENDPOINT_URL,
 });
 
 /**
- * Reads a command's source: a directory (made absolute, links resolved, so that one place has one name) or
- * `s3://bucket/prefix`.
- * @throws ExpectedError where there is no such directory
+ * Resolves a source argument: `s3://bucket/prefix`, or a directory, which is converted to its real path so
+ * that each location has one URL.
+ * @throws ExpectedError if the directory does not exist
  */
 export const openSource = async (place: string, s3: Omit<S3Options, 'clock'>): Promise<Source> => {
   if (/^s3:\/\/[^/]+/.test(place)) return { kind: 's3', url: place.replace(/\/+$/, ''), s3 };
@@ -32,7 +32,7 @@ export const openSource = async (place: string, s3: Omit<S3Options, 'clock'>): P
   return { kind: 'directory', url: pathToFileURL(root).href.replace(/\/$/, ''), root };
 };
 
-/** Nothing of the source is known, and nothing was taken. */
+/** Builds the error for a source that cannot be listed, in which case nothing was ingested. */
 export const listingError = (url: string, cause: unknown): ExpectedError => {
   const words = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
   return new ExpectedError(`cannot list ${url}: ${words}`, 1, { cause });

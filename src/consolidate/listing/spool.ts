@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { type ListedFolder, receivedFolder } from './listing.ts';
 
-/** What a folder costs beside its objects, counted in objects. */
+/** Memory overhead of a folder, expressed as a number of objects. */
 const folderWeight = 20;
 
-/** The weight of a folder in memory. */
+/** Returns a folder's memory cost, expressed as a number of objects. */
 export const weightOf = ({ sizes }: ListedFolder): number => sizes.length + folderWeight;
 
 /**
- * Collects a listing. Whatever exceeds `maxInMemory` objects goes to a temporary file, which has no name, so that nothing
- * is left if the process is killed.
+ * Collects a listing. Beyond `maxInMemory` objects it spills to a temporary file, which is unlinked at once
+ * so that a killed process leaves nothing behind.
  */
 export const openSpool = (maxInMemory = 200_000) => {
   let folders: ListedFolder[] = [];

@@ -1,6 +1,9 @@
 import { hash as digest } from 'node:crypto';
 
-/** 144 bits of SHA-256: short enough to keep for every object, too long to meet twice. */
+/**
+ * SHA-256 truncated to 144 bits: small enough to store for every object, and large enough to avoid
+ * collisions.
+ */
 export const hashBytes = 18;
 
 export const contentHash = (content: Uint8Array): Buffer =>
@@ -9,7 +12,10 @@ export const contentHash = (content: Uint8Array): Buffer =>
 /** Base64 has no padding here, because `hashBytes` is a multiple of three. */
 const hashCharacters = (hashBytes / 3) * 4;
 
-/** Encodes hashes that lie in a row all at once, and returns the function that gives the text of one. */
+/**
+ * Encodes concatenated hashes in one pass, and returns a function that gives the base64url text of one by
+ * index.
+ */
 export const hashTexts = (hashes: Uint8Array): ((index: number) => string) => {
   const text = Buffer.from(hashes.buffer, hashes.byteOffset, hashes.byteLength).toString('base64url');
   return (index) => text.slice(index * hashCharacters, (index + 1) * hashCharacters);

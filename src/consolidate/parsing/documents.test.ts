@@ -45,8 +45,8 @@ describe('JSONTestSuite', () => {
     );
   });
 
-  // RFC 8259 leaves these open. Text is kept, so big numbers and lone surrogates in escapes are documents;
-  // bytes that are not UTF-8 and a BOM are not.
+  // RFC 8259 leaves these cases open. Text is stored verbatim, so big numbers and escaped lone surrogates are
+  // accepted; invalid UTF-8 and a BOM are rejected.
   it.each(files.filter((name) => name.startsWith('i_')))('%s is decided as documented', (name) => {
     const content = readFileSync(join(suite.path, name));
     const taken =
@@ -132,7 +132,7 @@ describe('documents of a file', () => {
     expect(read('{"a":{"a":1},"b":[{"a":1},{"a":2}]}')).toHaveLength(1);
     expect(read('{"a":1,"\\u0061":2}')).toEqual(['duplicate_key@7']);
     expect(read('{"\\u00e9":1,"é":2}')).toEqual(['duplicate_key@12']);
-    // Normalised alike, but not the same text.
+    // These keys are equal after Unicode normalisation, but their code points differ.
     expect(read('{"é":1,"é":2}')).toHaveLength(1);
   });
 

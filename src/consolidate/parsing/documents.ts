@@ -2,32 +2,32 @@ import { isUtf8 } from 'node:buffer';
 import type { DocumentFormat } from '../listing/object-name.ts';
 import { createJsonScanner, type JsonFailureReason } from './json-scan.ts';
 
-/** Why bytes are in the quarantine. Kept in tables and messages: names never change. */
+/** Quarantine reasons. They are stored in tables and messages, so they must never be renamed. */
 export type Reason = JsonFailureReason | 'empty' | 'bom' | 'bad_utf8' | 'too_large' | 'bad_gzip' | 'bad_avro';
 
 /** Why a piece is not a document, and at which byte. */
 export type ParseFailure = {
   readonly reason: Reason;
-  /** Byte of the (unpacked) object at which it shows. */
+  /** Byte offset of the error in the decompressed object. */
   readonly position: number;
 };
 
 export type DocumentLimits = {
-  /** Most bytes of one document. */
+  /** Max size of one document, in bytes. */
   readonly maxDocumentBytes: number;
-  /** Most containers inside one another. */
+  /** Max nesting depth of arrays and objects. */
   readonly maxDepth: number;
 };
 
-/** `[from, to)` of the object's bytes: a document, or with `fault` what could not be read as one. */
+/** The byte range `[from, to)` of an object: a document, or invalid input if `fault` is set. */
 export type Piece = { readonly from: number; readonly to: number; readonly fault?: ParseFailure };
 
 /**
- * Cuts an object's bytes into documents and faults, in order. Every byte but white space is in exactly one
- * piece; an object with nothing else is one `empty` piece. A document's text is what stands between its first
- * and its last character, verbatim.
+ * Splits an object's bytes into documents and invalid pieces, in order. Every non-whitespace byte is in
+ * exactly one piece; a blank object gives one `empty` piece. A document is verbatim, without surrounding
+ * whitespace.
  *
- * `bytes[end]` must be the caller's to overwrite.
+ * `bytes[end]` must exist and may be overwritten.
  */
 export type CutDocuments = (bytes: Uint8Array, end: number, format: DocumentFormat) => Piece[];
 
@@ -52,7 +52,9 @@ const trimEnd = (bytes: Uint8Array, from: number, end: number): number => {
 const hasBom = (bytes: Uint8Array, end: number): boolean =>
   end >= 3 && bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
 
-/** The first byte that does not continue valid UTF-8 (Unicode table 3-7), in bytes that `isUtf8` has refused. */
+/**
+ * Returns the offset of the first invalid UTF-8 sequence (Unicode table 3-7) in bytes that `isUtf8` rejected.
+ */
 const findBadUtf8 = (bytes: Uint8Array, from: number, end: number): number => {
   let at = from;
   while (at < end) {
@@ -64,7 +66,7 @@ const findBadUtf8 = (bytes: Uint8Array, from: number, end: number): number => {
   return end;
 };
 
-/** One cutter serves one thread. */
+/** Creates a document splitter. It has state, so each thread needs its own. */
 export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
   const scanner = createJsonScanner(limits);
 
@@ -74,7 +76,10 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
     return { from, to, fault: { reason: 'too_large', position: from + limits.maxDocumentBytes } };
   };
 
-  /** Values that stand on lines of their own (each may cover several). Undefined: the bytes are not that. */
+  /**
+   * Splits newline-separated JSON values, each of which may span lines. Stops at the first syntax error and
+   * sets `fault`.
+   */
   const cutValues = (
     bytes: Uint8Array,
     start: number,
@@ -124,10 +129,10 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
   };
 
   /**
-   * A `.json` file that is not valid as a whole may be JSON lines with bad ones among them (Kafka Connect's
-   * JsonFormat writes such files). It is taken so when every line begins with `{` and at least half of two or
-   * more are whole documents: a broken pretty-printed document never looks like that, as an object's first
-   * line cannot be followed by another `{` and lines inside a list end with commas.
+   * A `.json` file that is invalid as a whole may be JSON lines with some bad lines (Kafka Connect's
+   * JsonFormat writes such files). It is treated as lines if it has at least two, all start with `{`, and at
+   * least half are complete documents. A broken pretty-printed document never matches: an object's first line
+   * cannot be followed by another `{`, and lines inside an array end with commas.
    */
   const cutAsLines = (bytes: Uint8Array, start: number, end: number): Piece[] | undefined => {
     const pieces = cutLines(bytes, start, end);

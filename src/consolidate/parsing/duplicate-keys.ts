@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 
 /**
- * The keys of a document's objects. `add` answers false for a key that its object has already, compared after
- * escapes are resolved. Objects are told apart by `owner`, a number of the caller's.
+ * Tracks the object keys of a document. `add` returns false if the object already has the key, compared after
+ * unescaping. `owner` is a number, chosen by the caller, that identifies the object.
  */
 export type KeyTable = {
   /** The key is `bytes[start, end)`, without its quotes; `bytes` must stay as they are until `clear`. */
@@ -12,7 +12,7 @@ export type KeyTable = {
 
 const backslash = 0x5c;
 
-/** More steps than this for one key are not chance: somebody chose keys whose hashes collide. */
+/** More probes than this for one key indicate deliberately colliding hashes. */
 const maxProbes = 64;
 
 type Slots = {
@@ -30,15 +30,16 @@ const newSlots = (size: number): Slots => ({
 });
 
 /**
- * An open-addressed table over (owner, hash of the key's bytes) costs one comparison a key, whatever an object's
- * size. Where bytes cannot tell (escapes) or the table degrades (chosen collisions), the document goes over to a
- * set of strings, whose hash V8 seeds.
+ * Creates an open-addressing hash table keyed by (owner, key bytes), which costs one comparison per key for
+ * any object size. If a key has escapes or too many collisions, the rest of the document falls back to a Set
+ * of strings, whose hash V8 seeds.
  */
 export const createKeyTable = (initialSize = 1 << 12): KeyTable => {
   const seed = randomInt(1, 0x7fffffff);
   let size = initialSize;
   let table = newSlots(size);
-  // Entries count on from document to document, so that nothing need be cleared: slots with `first` or less are empty.
+  // Entry numbers keep increasing across documents, which avoids clearing the table: slots with a value up to
+  // `first` are empty.
   let first = 0;
   let last = 0;
   let texts: Set<string> | undefined;
@@ -117,7 +118,7 @@ export const createKeyTable = (initialSize = 1 << 12): KeyTable => {
   };
 
   const add = (bytes: Uint8Array, start: number, end: number, owner: number): boolean => {
-    // A full table ends every document's free room; half of it keeps the probes short.
+    // Grow at 5/8 full, to keep probe sequences short.
     if (!texts && last > size / 2 + (size >> 3)) grow(bytes);
     if (!texts) {
       const outcome = insert(bytes, start, end, owner);

@@ -7,18 +7,18 @@ export type JsonFailureReason = 'malformed' | 'truncated' | 'duplicate_key' | 't
 
 export type JsonFailure = {
   readonly reason: JsonFailureReason;
-  /** Byte of the input at which the fault shows. */
+  /** Byte offset of the error in the input. */
   readonly position: number;
 };
 
 /**
- * Checks JSON text (RFC 8259) byte by byte without building values: text that passes is kept as it is, so
- * numbers with many digits, `-0`, `1e400` and lone surrogates in escapes lose nothing.
+ * Validates JSON text (RFC 8259) byte by byte without building values. Valid text is stored verbatim, so long
+ * numbers, `-0`, `1e400` and escaped lone surrogates are preserved.
  *
- * `scan` reads one value that begins at or after `start` and answers the byte after it, or -1. The caller puts
- * a zero byte at `bytes[end]`, which no JSON text contains and every loop stops at, and has checked UTF-8.
- * `fault` then says what was wrong: with -1 always, after a whole value only for a duplicate key (the value's
- * end is still known, so what follows it in the file can be read).
+ * `scan` reads one value at or after `start` and returns the offset after it, or -1. The caller must have
+ * validated UTF-8 and put a zero byte at `bytes[end]`, as the sentinel that ends every loop. `fault` then
+ * returns the error: always after -1, and after a complete value only for a duplicate key (the value's end is
+ * known, so the rest of the file can still be read).
  */
 export type JsonScanner = {
   readonly scan: (bytes: Uint8Array, start: number, end: number) => number;
@@ -57,7 +57,7 @@ for (const digit of '0123456789abcdefABCDEF') hexDigit[digit.charCodeAt(0)] = 1;
 
 const literals = ['true', 'false', 'null'].map((word) => Buffer.from(word));
 
-/** The byte at which a value goes on after white space. */
+/** Returns the offset of the first non-whitespace byte at or after `from`. */
 const skipSpace = (bytes: Uint8Array, from: number): number => {
   let at = from;
   for (;;) {
@@ -68,8 +68,8 @@ const skipSpace = (bytes: Uint8Array, from: number): number => {
 };
 
 /**
- * The byte after the closing quote of a string whose content begins at `from`; where it is not a string, the
- * complement of the byte at fault (a negative number).
+ * Returns the offset after the closing quote of a string whose content starts at `from`. On an error, returns
+ * the bitwise complement of its offset (a negative number).
  */
 const skipString = (bytes: Uint8Array, from: number): number => {
   let at = from;
@@ -115,7 +115,7 @@ const skipLiteral = (bytes: Uint8Array, from: number): number => {
   return from + literal.length;
 };
 
-/** One scanner serves one thread: it keeps its tables from document to document. */
+/** Creates a scanner. It reuses its tables across documents, so each thread needs its own. */
 export const createJsonScanner = ({ maxDepth }: { maxDepth: number }): JsonScanner => {
   /** For each open container: 0 for an array, else the object's own number within the document. */
   const open = new Uint32Array(maxDepth + 1);
@@ -126,11 +126,13 @@ export const createJsonScanner = ({ maxDepth }: { maxDepth: number }): JsonScann
     fault = { reason, position };
     return -1;
   };
-  /** At the end of the input the text is cut short; before it, it is wrong. */
+  /** Reports an error as `truncated` at the end of the input, and as `malformed` before it. */
   const failAt = (position: number, end: number): -1 =>
     fail(position >= end ? 'truncated' : 'malformed', position);
 
-  /** Reads `"key" :` and answers the byte after the colon, or the complement of the byte at fault. */
+  /**
+   * Reads `"key" :` and returns the offset after the colon, or the bitwise complement of the error's offset.
+   */
   const readKey = (bytes: Uint8Array, from: number, object: number): number => {
     const start = skipSpace(bytes, from);
     if (bytes[start] !== quote) return ~start;
@@ -169,7 +171,7 @@ export const createJsonScanner = ({ maxDepth }: { maxDepth: number }): JsonScann
       else at = skipLiteral(bytes, at);
       if (at < 0) return failAt(~at, end);
 
-      // After a value: close what ends here, until another one is due.
+      // After a value, close the containers that end here, until a comma starts the next value.
       for (; depth > 0; depth--) {
         at = skipSpace(bytes, at);
         const object = open[depth] as number;

@@ -2,11 +2,14 @@ import { closeSync, createReadStream, readSync } from 'node:fs';
 import type { RootedFiles } from '../../platform/store/rooted-files.ts';
 import { type Content, deferFile, keyAt, type ReadFiles, type ReadWork } from './stage-contents.ts';
 
-/** One buffer serves every file: it grows to the largest one. The byte after the content is the cutter's. */
+/**
+ * Creates a file reader with one reusable buffer, which grows as needed. The document splitter may overwrite
+ * the byte after the content.
+ */
 const createReader = () => {
   let buffer = Buffer.allocUnsafeSlow(1 << 20);
   return (file: number, size: number, most: number): Content => {
-    // One byte more than the listing says, so that a file that grew is noticed without asking for its end.
+    // Request one byte more than the listed size, to detect a file that has grown without an extra read.
     let wanted = Math.min(size, most) + 1;
     let length = 0;
     for (;;) {
@@ -23,7 +26,10 @@ const createReader = () => {
   };
 };
 
-/** Reads files of a directory. The three synchronous calls beat `fs.promises` eight times over (one file: 9 µs). */
+/**
+ * Reads files from a directory. Three synchronous calls (9 µs per file) are eight times faster than
+ * `fs.promises`.
+ */
 export const directoryFiles = (work: ReadWork, files: RootedFiles): ReadFiles => {
   const read = createReader();
   const contentOf = (folder: string, name: string, size: number): Content => {

@@ -16,7 +16,7 @@ export type LargeObject = AsyncDisposable & {
   readonly fault?: ParseFailure;
 };
 
-/** A file of lines may be this many times larger than one that is read whole: 4 GiB by default. */
+/** A JSON lines file may be this many times larger than `maxFileBytes`: 4 GiB by default. */
 const largeFactor = 64;
 
 class TooLargeError extends Error {}
@@ -31,7 +31,10 @@ const limited = (maxBytes: number) =>
     }
   };
 
-/** Copies the whole object first: rows that are staged cannot be taken back if the download breaks. */
+/**
+ * Copies a large object to disk before it is parsed, because staged rows cannot be withdrawn if the download
+ * fails.
+ */
 export const copyLargeObject = async (
   folder: string,
   content: AsyncIterable<Buffer>,
@@ -68,8 +71,9 @@ export const copyLargeObject = async (
 };
 
 /**
- * Cuts a file of lines into pieces, one block at a time. A piece's bounds refer to `bytes`, which is valid until the
- * next one; a fault's position refers to the file. Of a line that is longer than a block, only the start is given.
+ * Splits a JSON lines file into pieces, one block at a time. A piece's bounds refer to `bytes`, which is
+ * valid until the next piece; an error's position refers to the file. For a line longer than a block, only
+ * its start is returned.
  */
 export function* cutLargeObject(
   path: string,

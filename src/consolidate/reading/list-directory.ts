@@ -3,7 +3,10 @@ import { type ListedFolder, receivedFolder } from '../listing/listing.ts';
 import { listingError } from '../listing/source.ts';
 import { exchange, unexpected } from './thread.ts';
 
-/** Folders go to whichever worker is free; each may bring more of them. */
+/**
+ * Lists a directory tree with worker threads. Each folder goes to a free worker, and its subfolders join the
+ * queue.
+ */
 export const listDirectory = async (
   { workers, url, notice }: { workers: readonly Worker[]; url: string; notice: (message: string) => void },
   add: (folder: ListedFolder) => void,

@@ -2,7 +2,7 @@ import type { S3Bulk } from '../../platform/store/s3-bulk.ts';
 import { comparableEtag } from '../listing/listing.ts';
 import { deferFile, keyAt, type ReadFiles, type ReadWork } from './stage-contents.ts';
 
-/** Reads objects of S3, many at once. Each content is cut as it arrives: memory holds no more than those under way. */
+/** Reads S3 objects concurrently. Each is parsed as it arrives, so only objects in flight are in memory. */
 export const objectFiles =
   (work: ReadWork, bulk: S3Bulk, stream: (key: string) => AsyncIterable<Buffer>): ReadFiles =>
   async (chunk, result) => {

@@ -13,7 +13,7 @@ import { listDirectory } from './list-directory.ts';
 import { type ChunkResult, fileStates, type ReadChunk, type ReadLimits, type ToWorker } from './protocol.ts';
 import { exchange, startReadingThread, unexpected } from './thread.ts';
 
-/** What the readers made of a batch. The lists are by index of the batch's files. */
+/** The result of reading a batch. The per-file arrays are indexed like the batch's files. */
 export type BatchReading = {
   readonly events: readonly string[];
   readonly quarantine: readonly string[];
@@ -22,7 +22,7 @@ export type BatchReading = {
   readonly longestRaw: number;
   readonly states: Uint8Array;
   readonly documentsOf: Uint32Array;
-  /** `hashBytes` for each file, in a row. */
+  /** Concatenated content hashes, `hashBytes` per file. */
   readonly hashes: Uint8Array;
   readonly documents: number;
   readonly quarantined: number;
@@ -31,15 +31,15 @@ export type BatchReading = {
 };
 
 export type Listing = {
-  /** Can be gone through once. A large folder comes in several pieces. */
+  /** The listed folders; iterable only once. A large folder comes in several parts. */
   readonly folders: Iterable<ListedFolder>;
-  /** What was left out: folders that cannot be looked into, files that cannot be named. */
+  /** Warnings about skipped input: unreadable folders, and files whose names are not UTF-8. */
   readonly notices: readonly string[];
 };
 
-/** Threads that list the source once, from their start, and then read batches of it. */
+/** Worker threads that list the source once at startup, and then read batches from it. */
 export type Readers = {
-  /** Every object of the source. @throws ExpectedError where nothing of it can be listed */
+  /** The listing of all source objects. @throws ExpectedError if the source cannot be listed */
   readonly listing: Promise<Listing>;
   readonly read: (
     batch: Batch,
@@ -54,15 +54,18 @@ export type Readers = {
 
 const chunkFiles = 512;
 const chunkBytes = 8 * 1024 * 1024;
-/** A worker with one chunk at hand and one in its queue never waits for this thread. */
+/**
+ * Chunks in flight per worker. With one in progress and one queued, a worker never waits for the main thread.
+ */
 const chunksAhead = 2;
 
 /** More than four threads would only wait for one another's system calls. */
 export const readingThreads = (): number => Math.max(1, Math.min(4, availableParallelism()));
 
 /**
- * Starts the reading threads, which begin to list. Each stages into files of its own, so that none waits for another.
- * May be called before anything else of a run is there: what is listed early is at worst found taken, or gone, later.
+ * Starts the reader threads and the listing. Each thread has its own staging files, so none blocks another.
+ * It is safe to call before the run starts: at worst, a listed file later turns out to be ingested or
+ * deleted.
  */
 export const openReaders = ({
   source,
@@ -73,7 +76,7 @@ export const openReaders = ({
   source: Source;
   limits: ReadLimits;
   signal?: AbortSignal | undefined;
-  /** False for a process that takes batches which another one has planned. */
+  /** False skips the listing, for a process that ingests batches planned by another one. */
   list?: boolean;
 }): Readers => {
   const workers = Array.from({ length: readingThreads() }, () => startReadingThread({ source, limits }));
@@ -93,7 +96,7 @@ export const openReaders = ({
   const listing = (list ? listAll() : Promise.resolve()).then(
     (): Listing => ({ folders: spool.folders(), notices }),
   );
-  // A failure counts where the listing is awaited, which an earlier failure may prevent.
+  // Avoids an unhandled rejection if an earlier failure prevents the listing from being awaited.
   listing.catch(() => {});
   return {
     listing,
@@ -106,7 +109,10 @@ export const openReaders = ({
   };
 };
 
-/** The SDK's chain of credentials is asked by this thread alone. Loaded when it is used first. */
+/**
+ * Returns a credentials provider. Only the main thread uses the AWS SDK's credential chain, which is loaded
+ * lazily.
+ */
 const sourceCredentials = ({ s3 }: Source & { kind: 's3' }): (() => Promise<AwsCredentials>) => {
   const open = openOnce(async () =>
     (await import('../../platform/store/aws-credentials.ts')).awsCredentials(s3),
@@ -131,7 +137,8 @@ const readBatch = async (
   }));
   let credentials = await currentCredentials?.();
   const refresh = async (): Promise<void> => {
-    // A failure shows when they expire: S3 says so of each object, which is left for the next run.
+    // If the refresh fails, keep the old credentials. Once they expire, S3 rejects the reads and those
+    // objects are deferred.
     credentials = (await currentCredentials?.().catch(() => undefined)) ?? credentials;
   };
   let next = 0;

@@ -4,22 +4,28 @@ import type { Source } from '../listing/source.ts';
 import type { DocumentLimits } from '../parsing/documents.ts';
 
 export type ReadLimits = DocumentLimits & {
-  /** Max unpacked bytes of an object that is read whole. Larger files of lines are streamed (large-object.ts). */
+  /**
+   * Max decompressed size of an object that is read into memory. Larger JSON lines files are streamed
+   * (large-object.ts).
+   */
   readonly maxFileBytes: number;
 };
 
 export type WorkerSetup = { readonly source: Source; readonly limits: ReadLimits };
 
-/** Files for one worker as parallel lists: cloning an object a file would cost more than reading it. */
+/**
+ * Files for one worker, as parallel arrays: cloning one object per file would cost more than reading the
+ * file.
+ */
 export type ReadChunk = {
   readonly folders: readonly string[];
   /** Index into `folders`. */
   readonly folder: Uint32Array;
   readonly names: readonly string[];
   readonly sizes: Float64Array;
-  /** Of objects in S3: what the listing showed (see `versionAt`). */
+  /** For S3 only: each object's version at listing time (see `versionAt`). */
   readonly versions?: readonly string[];
-  /** Hashes of contents taken before, by index of the file. */
+  /** Hashes of previously ingested contents, by file index. */
   readonly known: ReadonlyMap<number, readonly string[]>;
 };
 
@@ -29,13 +35,13 @@ export type ToWorker =
       readonly kind: 'read';
       readonly id: number;
       readonly chunk: ReadChunk;
-      /** For S3. They expire: each chunk brings those of its time. */
+      /** Current S3 credentials. They expire, so each chunk carries fresh ones. */
       readonly credentials?: AwsCredentials;
     }
   | { readonly kind: 'finish' }
   | { readonly kind: 'list'; readonly path: string };
 
-/** What became of a file. `unread`: it could not be read now; it is left for a later run. */
+/** The outcome of reading a file. `unread` means that it could not be read and is deferred to a later run. */
 export const fileStates = { taken: 0, unchanged: 1, unread: 2 } as const;
 
 export type ChunkResult = {
@@ -44,7 +50,7 @@ export type ChunkResult = {
   readonly states: Uint8Array;
   readonly documents: Uint32Array;
   readonly quarantined: Uint32Array;
-  /** `hashBytes` for each file, in a row. */
+  /** Concatenated content hashes, `hashBytes` per file. */
   readonly hashes: Uint8Array;
   readonly bytes: number;
   readonly reasons: Record<string, number>;

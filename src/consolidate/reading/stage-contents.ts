@@ -15,10 +15,10 @@ import {
 } from './protocol.ts';
 import { maxRawBytes, openStage, type StagedObject, type StageFile } from './staging.ts';
 
-/** `bytes[0, length)`; the byte after them is the reader's to overwrite. */
+/** A file's content in `bytes[0, length)`. The byte after it may be overwritten. */
 export type Content = { readonly bytes: Buffer; readonly length: number };
 
-/** Reads a chunk's files and has each taken into `result`. */
+/** Reads and stages a chunk's files, and records the outcomes in `result`. */
 export type ReadFiles = (chunk: ReadChunk, result: ChunkResult) => void | Promise<void>;
 
 const fromAvro = (file: Buffer, maxBytes: number): Content | ParseFailure => {
@@ -30,7 +30,10 @@ const fromAvro = (file: Buffer, maxBytes: number): Content | ParseFailure => {
   }
 };
 
-/** Unpacks gzip, and turns an Avro file into JSON lines. A bomb ends at `most` bytes, not in memory. */
+/**
+ * Decompresses gzip, or converts an Avro file to JSON lines. The output size is capped, to stop decompression
+ * bombs.
+ */
 export const unpack = (content: Content, most: number): Content | ParseFailure => {
   const packed = content.bytes.subarray(0, content.length);
   if (isAvroFile(packed)) return fromAvro(packed, most);
@@ -52,7 +55,7 @@ const nameOf = (key: string): ObjectName => {
   return name;
 };
 
-/** What one thread does with the contents that it reads: cuts them into documents, and stages them. */
+/** Creates one thread's pipeline, which splits file contents into documents and stages them. */
 export const createReadWork = (limits: ReadLimits) => {
   const cut = createDocumentCutter(limits);
   let events: StageFile | undefined;
@@ -62,7 +65,7 @@ export const createReadWork = (limits: ReadLimits) => {
   /** Files of lines that are too large to be read whole, by the chunk that they belong to. */
   const postponed = new WeakMap<ChunkResult, { index: number; start: Buffer }[]>();
 
-  /** Records the content's hash. Undefined if this content was taken before. */
+  /** Records the content's hash. Returns undefined if this content was already ingested. */
   const identify = (
     result: ChunkResult,
     index: number,
@@ -97,7 +100,7 @@ export const createReadWork = (limits: ReadLimits) => {
     result.reasons[fault.reason] = (result.reasons[fault.reason] ?? 0) + 1;
   };
 
-  /** Cuts one object's content and stages it. The counts go into `result` at `index`. */
+  /** Splits one object's content into documents and stages them. The counts go into `result` at `index`. */
   const take = (
     result: ChunkResult,
     index: number,
@@ -108,10 +111,11 @@ export const createReadWork = (limits: ReadLimits) => {
     const name = nameOf(key);
     const own = content.bytes.subarray(0, content.length);
     const isWhole = content.length <= limits.maxFileBytes;
-    // Avro is decoded only in memory, and its bytes must never be cut as lines.
+    // Avro is decoded only in memory, and its bytes must never be split into lines.
     const isAvro = isAvroFile(own);
     const isLines = !isAvro && (name.format === 'lines' || name.kafka !== undefined);
-    // The hash of a file's start cannot tell that a large file of lines is unchanged.
+    // Only the start of a large JSON lines file was read, and its hash cannot prove that the file is
+    // unchanged.
     const object = identify(result, index, key, name, contentHash(own), isWhole || !isLines ? known : []);
     if (!object) return;
     const unpacked: Content | ParseFailure = isWhole
@@ -179,7 +183,7 @@ export type ReadWork = ReturnType<typeof createReadWork>;
 export const keyAt = (chunk: ReadChunk, index: number): string =>
   `${chunk.folders[chunk.folder[index] as number] as string}${chunk.names[index] as string}`;
 
-/** Leaves the file for a later run. */
+/** Marks a file as unread, which defers it to a later run. */
 export const deferFile = (result: ChunkResult, index: number, error: unknown): void => {
   result.states[index] = fileStates.unread;
   result.problems.push({ index, message: messageOf(error) });

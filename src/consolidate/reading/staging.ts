@@ -3,10 +3,10 @@ import type { KafkaPosition } from '../listing/object-name.ts';
 import type { ParseFailure } from '../parsing/documents.ts';
 
 /**
- * Staged rows are lines whose fields end with the byte 1 and that hold no quotes to be understood: JSON text
- * cannot hold a control character but tab, line feed and carriage return, so a document goes into its line as
- * it is, with the latter two as the bytes 3 and 4 (brought back by `writing/parquet.ts`). Nothing is escaped, nothing
- * parsed: DuckDB reads such lines at the disk's speed, on all threads.
+ * Field separator of staged rows, which are lines without quoting or escaping. JSON text cannot contain
+ * control characters other than tab, line feed and carriage return, so a document is written verbatim, with
+ * the last two replaced by bytes 3 and 4 (restored in `writing/parquet.ts`). DuckDB reads such lines at disk
+ * speed, on all threads.
  */
 export const separator = '\x01';
 export const stagedNewline = 0x03;
@@ -16,13 +16,13 @@ export const stagedReturn = 0x04;
 export const hasLineBreaks = 1;
 export const hasEncodedKey = 2;
 
-/** More than this of a bad piece's bytes is not kept; the object itself has them. */
+/** Max bytes of an invalid piece that the quarantine stores. The rest remains only in the source object. */
 export const maxRawBytes = 8 * 1024 * 1024;
 
 export type StagedObject = {
   readonly key: string;
   readonly kafka: KafkaPosition | undefined;
-  /** Of the object's content. */
+  /** Hash of the object's content. */
   readonly hash: string;
 };
 
@@ -34,13 +34,16 @@ const odd = /[\u0000-\u001f\u007f]/;
 const newline = 0x0a;
 const carriageReturn = 0x0d;
 
-/** A staging file of one thread. Written in pieces of `bufferBytes`; a longer line grows the buffer for good. */
+/**
+ * Opens a staging file for one thread. Writes are buffered up to `bufferBytes`; a longer line grows the
+ * buffer permanently.
+ */
 export const openStage = (path: string, bufferBytes = 4 * 1024 * 1024) => {
   const file = openSync(path, 'w', 0o600);
   let buffer = Buffer.allocUnsafeSlow(bufferBytes);
   let filled = 0;
   let longest = 0;
-  // Almost always the next document is of the same object as the last one, or its only one.
+  // Cache the encoded key, since consecutive documents often come from the same object.
   let lastObject: StagedObject | undefined;
   let lastKey = '';
   let lastFlag = 0;
@@ -130,7 +133,7 @@ export const openStage = (path: string, bufferBytes = 4 * 1024 * 1024) => {
       append(`${fields.join(separator)}\n`);
       longest = Math.max(longest, filled - start);
     },
-    /** Bytes of the longest line so far: DuckDB's reader must be told. */
+    /** Returns the length in bytes of the longest line so far, which DuckDB's CSV reader needs. */
     longestLine: (): number => longest,
     close: (): void => {
       flush();

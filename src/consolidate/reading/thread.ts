@@ -4,7 +4,7 @@ import type { FromWorker, ToWorker, WorkerSetup } from './protocol.ts';
 
 /** Starts a thread that lists and reads (worker.ts). */
 export const startReadingThread = (workerData: WorkerSetup): Worker => {
-  // Threads take part in the process's compile cache only when their environment names it; it saves each 150 ms.
+  // A thread uses the compile cache only if its environment names it. The cache saves 150 ms per thread.
   const cache = getCompileCacheDir();
   const env = cache === undefined ? process.env : { ...process.env, NODE_COMPILE_CACHE: cache };
   return new Worker(new URL('./worker.ts', import.meta.url), {
@@ -28,8 +28,8 @@ type Exchange<T> = {
 };
 
 /**
- * One exchange with a worker: `begin` posts the first messages and gives what is done with each reply. Rejects when
- * the worker fails or dies, and on abort.
+ * Runs one message exchange with a worker. `begin` posts the first messages and returns the handler for
+ * replies. Rejects if the worker fails or exits, or on abort.
  */
 export const exchange = <T>(
   worker: Worker,

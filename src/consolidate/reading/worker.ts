@@ -11,9 +11,9 @@ import { createReadWork, type ReadFiles, type ReadWork } from './stage-contents.
 
 type Reading = {
   readonly readFiles: ReadFiles;
-  /** Of a directory. Buckets are listed by who started this thread. */
+  /** Lists a folder of a directory source. Buckets are listed by the parent thread. */
   readonly list?: (path: string) => FolderListing;
-  /** Of a bucket: credentials expire. */
+  /** Replaces the expiring credentials of an S3 source. */
   readonly renew?: (credentials: AwsCredentials) => void;
 };
 
@@ -22,11 +22,11 @@ const openDirectory = (work: ReadWork, { root }: Source & { kind: 'directory' })
   return { readFiles: directoryFiles(work, files), list: openFolderLister(files) };
 };
 
-/** Sockets of one thread: several hundred in all bring no more, and the server has to hold them. */
+/** Connections per thread. More than a few hundred in total add no throughput, and load the server. */
 const connections = 96;
 
 const openBucket = async (work: ReadWork, { url, s3 }: Source & { kind: 's3' }): Promise<Reading> => {
-  // Loaded only where they are used: they would double the time that a thread takes to start.
+  // Imported lazily, because these modules would double the thread's startup time.
   const [{ openS3Bulk }, { s3Location }, { objectFiles }] = await Promise.all([
     import('../../platform/store/s3-bulk.ts'),
     import('../../platform/store/s3-location.ts'),
@@ -90,8 +90,8 @@ const run = async ({ source, limits }: WorkerSetup, port: NonNullable<typeof par
     if (message.credentials) reading.renew?.(message.credentials);
     return readChunk(reading.readFiles, message.id, message.chunk);
   };
-  // Chunks are read side by side, so that no connection rests while the last objects of one arrive. Anything else waits
-  // for all that was said before: `finish` closes a stage that nobody writes any more.
+  // Chunks are read concurrently, so that no connection idles while a chunk's last objects arrive. Other
+  // messages wait for all earlier ones, so `finish` closes the staging files only after the last write.
   let opened: Promise<unknown> = Promise.resolve();
   let settled: Promise<unknown> = Promise.resolve();
   port.on('message', (message: ToWorker) => {
@@ -100,7 +100,7 @@ const run = async ({ source, limits }: WorkerSetup, port: NonNullable<typeof par
     const answered = before
       .then(() => answer(message))
       .catch((error: unknown): FromWorker => ({ kind: 'failed', message: String(error) }))
-      // A folder's blocks move to the other thread instead of being copied.
+      // Transfer a folder's buffers to the other thread instead of copying them.
       .then(
         (reply) =>
           reply && port.postMessage(reply, reply.kind === 'listed' ? folderBlocks(reply.folder) : []),

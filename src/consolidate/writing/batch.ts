@@ -13,7 +13,10 @@ import { storeIngested } from './processed-objects.ts';
 import { rewrittenKeys } from './repeated-lines.ts';
 import { quarantineTable } from './tables.ts';
 
-/** Writes what was read as Parquet files of the two tables. They lie in the store then; no table shows them yet. */
+/**
+ * Writes a batch as Parquet files for the events and quarantine tables. The files are stored but not yet
+ * committed.
+ */
 export const writeBatch = async (
   deps: RewriteDeps & { readonly pool: Db },
   tables: { name: string; events: Table; quarantine: Table },
@@ -38,14 +41,14 @@ export const writeBatch = async (
 
 type WrittenBatch = Awaited<ReturnType<typeof writeBatch>>;
 
-/** What the feedback tells of one batch, and the run adds up. */
+/** Counts of one batch, sent as feedback and summed for the run. */
 export type BatchCounts = {
   readonly files: number;
-  /** Written again since they were taken, with the same content. */
+  /** Number of files overwritten with the same content since they were ingested. */
   readonly unchanged: number;
-  /** Written again with other content: what is new in it is taken. */
+  /** Number of files overwritten with different content. Only their new documents are ingested. */
   readonly rewritten: number;
-  /** Could not be read now: left for a later run. */
+  /** Number of files that could not be read and are deferred to a later run. */
   readonly unread: number;
   readonly documents: number;
   readonly rows: number;
@@ -124,9 +127,10 @@ export type CommitBatch = {
 };
 
 /**
- * The commit point of a batch: rows, quarantine, the index of taken objects, offsets, counts, what the domains
- * have to process and the feedback owed become visible together with what `also` writes, or none of them does.
- * @throws FenceLostError @throws OffsetConflictError
+ * Commits a batch atomically: rows, quarantine, index of processed objects, offsets, counts, stale marks of
+ * SQL models, pending feedback, and anything that `also` writes.
+ * @throws FenceLostError
+ * @throws OffsetConflictError
  */
 export const commitBatch = async (
   deps: CommitDeps,

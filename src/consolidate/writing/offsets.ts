@@ -16,10 +16,10 @@ const extend = (ranges: OpenRange[], first: number, last: number): void => {
   else ranges.push({ first, last });
 };
 
-/** Takes in ranges in the order of their first offsets, many thousands of them, and keeps them merged. */
+/** Creates an accumulator that merges offset ranges. They must be added in order of their first offset. */
 export const openRanges = () => {
   const ranges: OpenRange[] = [];
-  /** Offsets that came twice. */
+  /** Offsets that were added more than once. */
   const repeated: OpenRange[] = [];
   let reached = 0;
   return {
@@ -42,10 +42,10 @@ export type TopicOffsets = {
   readonly ranges: readonly OffsetRange[];
 };
 
-/** The offsets that a batch's files held, merged, and those that they held twice. */
+/** The merged offsets of a batch's files, and those that occur more than once. */
 export type BatchOffsets = TopicOffsets & { readonly repeated: readonly OffsetRange[] };
 
-/** By topic and partition, in whose order the batch's files are. */
+/** Returns a batch's offsets per topic and partition. Relies on the files being sorted by offset. */
 export const batchOffsets = (
   { files }: Batch,
   { states, documentsOf }: Pick<BatchReading, 'states' | 'documentsOf'>,
@@ -65,7 +65,7 @@ export const batchOffsets = (
   return [...found.values()];
 };
 
-/** What `listed` makes of offsets, as a relation of `topic`, `partition` and `offsets`. */
+/** Returns SQL that reads the JSON from `listed` as a relation of `topic`, `partition` and `offsets`. */
 const relation = (parameter: string): string =>
   `(SELECT topic, partition, range_agg(int8range(first, last, '[]')) AS offsets
     FROM json_to_recordset(${parameter}) AS e (topic text, partition int, first int8, last int8)
@@ -79,8 +79,8 @@ const listed = (offsets: readonly TopicOffsets[]): string =>
   );
 
 /**
- * Those of these offsets that were already ingested, by runs that were not rolled back or by earlier batches of this
- * run.
+ * Returns the subset of `offsets` already ingested, by runs that were not rolled back or by earlier batches
+ * of this run.
  */
 export const ingestedOffsets = async (
   db: Db,
@@ -101,8 +101,8 @@ export const ingestedOffsets = async (
 };
 
 /**
- * How many ranges of offsets are missing between known ones. What came before the first is unknown, not missing: the topic
- * may have begun before the sink. A topic that is compacted or transactional has gaps that are no loss.
+ * Counts the gaps between ingested offset ranges. Offsets before the first range do not count, since the
+ * topic may be older than the sink. In a compacted or transactional topic, gaps do not mean data loss.
  */
 export const countGaps = async (
   db: Db,

@@ -22,7 +22,7 @@ import type { TopicOffsets } from './offsets.ts';
 import { partitionOf } from './partition.ts';
 import { insertRows, withoutRepeated } from './repeated-lines.ts';
 
-/** What is the same for every row of a batch. */
+/** Values shared by every row of a batch. */
 export type BatchFacts = {
   readonly sourceUrl: string;
   readonly runId: string;
@@ -31,12 +31,15 @@ export type BatchFacts = {
 };
 
 /**
- * A thread holds a few row groups while it writes, unpacked. 8 MB are about 5,000 order events and 1.7 MB in the file;
- * at 16 MB the file is as large and written as fast, for 60 to 90 MB more memory.
+ * Each writer thread buffers a few uncompressed row groups. 8 MB hold about 5,000 order events and take 1.7
+ * MB in the file. 16 MB gave the same file size and speed, but used 60 to 90 MB more memory.
  */
 const rowGroupSize = 20_480;
 const rowGroupBytes = '8MB';
-/** Lines above this are read by one thread, as each thread holds several of its buffers. */
+/**
+ * If a line is longer than this many bytes, DuckDB uses one thread, since each thread allocates several
+ * line-sized buffers.
+ */
 const longLine = 2_000_000;
 
 const eventFields = `{document: 'VARCHAR', flag: 'UTINYINT', object_key: 'VARCHAR', position: 'INTEGER',
@@ -46,7 +49,7 @@ const quarantineFields = `{raw: 'VARCHAR', raw_cut: 'UTINYINT', raw_bytes: 'BIGI
   content_hash: 'VARCHAR', flag: 'UTINYINT', object_key: 'VARCHAR', position: 'INTEGER',
   topic: 'VARCHAR', kafka_partition: 'INTEGER', kafka_offset: 'BIGINT'}`;
 
-/** Reads staged lines (see reading/staging.ts). Undefined: nothing was staged. */
+/** Returns SQL that reads the staged lines (see reading/staging.ts), or undefined if nothing was staged. */
 const stagedRelation = (
   paths: readonly string[],
   fields: string,
@@ -98,21 +101,21 @@ const copyToTable = async (
   return file.records > 0 ? file : undefined;
 };
 
-/** Staged documents, as the readers leave them. */
+/** The staging files and counts produced by the readers. */
 export type StagedDocuments = Pick<BatchReading, 'events' | 'longestLine' | 'documents' | 'quarantined'>;
 
 export type EventsWritten = {
   readonly file: DataFile | undefined;
   readonly rows: number;
   readonly duplicates: number;
-  /** Documents of an offset that another document holds too. All are kept. */
+  /** Number of documents that share an offset with a different document. All are kept. */
   readonly conflicts: number;
 };
 
 /**
- * Writes the staged documents as one Parquet file of the table, by one COPY. `overlaps` are the offsets that
- * occurred before or occur twice: there, and only there, documents are compared, and equal ones written once.
- * `rewritten`: keys of objects that were taken before; what the table has of their lines is not written again.
+ * Writes the staged documents as one Parquet file, with one COPY. Documents are compared and deduplicated
+ * only at `overlaps`, the offsets that were already ingested or repeat in the batch. `rewritten` lists the
+ * keys of previously ingested objects; their lines that are already in the table are skipped.
  */
 export const writeEvents = async (
   deps: RewriteDeps,
@@ -157,8 +160,8 @@ const samePlace = (a: string, b: string): string =>
     .join(' AND ');
 
 /**
- * Gathers in `kept_suspects` the documents at overlapping offsets, one of each text, without those that the
- * table has already.
+ * Fills the temporary table `kept_suspects` with the distinct documents at overlapping offsets that are not
+ * yet in the table.
  */
 const keepOneOfEach = async (
   deps: RewriteDeps,
@@ -175,7 +178,7 @@ const keepOneOfEach = async (
   );
   await insertRows(connection, 'repeated_offsets', rows);
   const topics = [...new Set(overlaps.map(({ topic }) => topic))];
-  // As it is now: the batches before this one, of the same run too, may hold what is repeated.
+  // Reload the table, because earlier batches of this run may contain the duplicates.
   const current = await loadTable(deps.lake, formatTableName(table.name));
   const scan = await planFiles(deps.lake, current, {
     filter: [{ column: 'topic', op: 'in', values: topics }],
@@ -186,7 +189,7 @@ const keepOneOfEach = async (
      FROM ${scanSql(scan, held.localPath)} t WHERE ${inOverlaps('t')}`,
   );
   await connection.run(`CREATE TEMP TABLE suspects AS SELECT * FROM (${events}) s WHERE ${inOverlaps('s')}`);
-  // Of equal documents the first by key stays, so that the same input always gives the same table.
+  // Among equal documents, keep the first by key, so that the same input always gives the same table.
   await connection.run(
     `CREATE TEMP TABLE kept_suspects AS SELECT s.* FROM suspects s
      WHERE NOT EXISTS (SELECT 1 FROM taken_suspects t WHERE ${samePlace('t', 's')} AND t.document = s.document)

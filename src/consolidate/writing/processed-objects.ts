@@ -8,16 +8,19 @@ import type { BatchReading } from '../reading/pool.ts';
 import { fileStates } from '../reading/protocol.ts';
 import type { TableRun } from '../runs.ts';
 
-/** The name of a folder across sources: one place has one name, whichever folder a run was given. */
+/** Returns a folder's full URL, which is the same whichever parent folder a run uses as its source. */
 const folderUrl = (sourceUrl: string, path: string): string => `${sourceUrl}/${path}`;
 
 /**
- * Lists as one text each: the driver's reader of arrays takes fifty times as long, and the server's reader of JSON
- * three times. A name holds no `/`, a version no line feed (an ETag is a header's value), a hash no comma.
+ * A folder's lists, each joined into one string: the driver parses arrays 50 times slower, and the server
+ * parses JSON 3 times slower. The separators are safe: a name has no `/`, a version no line feed (an ETag is
+ * a header value), and a hash no comma.
  */
 type FolderLists = { folder: string; names: string; versions: string; hashes: string };
 
-/** Of a folder with more taken objects than this, only those that are listed now are loaded. */
+/**
+ * If a folder has more ingested objects than this, only the records of the currently listed ones are loaded.
+ */
 const maxLoadedWhole = 100_000;
 
 /** The objects that earlier runs ingested from these folders, or parts of folders, by folder. */
@@ -72,7 +75,7 @@ export const loadIngested = async (
   return taken;
 };
 
-/** Names in one statement, about: what the driver and the server hold of it stays small. */
+/** Approximate max names per statement, to limit memory in the driver and the server. */
 const namesAtOnce = 20_000;
 
 /** Records a batch's objects as ingested. An unchanged one gets its new version, so that it is not read again. */

@@ -113,7 +113,7 @@ describe('quarantine', () => {
       ].sort(),
     );
     expect(await listQuarantine(fixture.deps, table)).toEqual([]);
-    // The evidence stays.
+    // Replayed entries stay in the quarantine table as evidence.
     expect(await fixture.rows(`${table}_quarantine`)).toHaveLength(2);
 
     const { runId, rows: count } = await replayQuarantine(fixture.deps, { ...request, table: other });

@@ -14,7 +14,7 @@ import { allRows, type DuckSession } from '../../platform/duckdb/session.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { quarantineTable } from './tables.ts';
 
-/** A piece of an object that was no document. */
+/** A quarantine entry: a part of an object that is not a valid document. */
 export type Quarantined = {
   readonly id: string;
   readonly source: string;
@@ -26,7 +26,7 @@ export type Quarantined = {
   readonly reason: string;
   readonly faultAt: number;
   readonly rawBytes: number;
-  /** Only the first 8 MiB of the bytes are kept here. */
+  /** True if the stored bytes were truncated to the first 8 MiB. */
   readonly rawCut: boolean;
   readonly contentHash: string;
   readonly quarantinedAt: string;
@@ -46,7 +46,10 @@ export type QuarantineDeps = {
   readonly files: FileCache;
 };
 
-/** Offsets and counts of bytes lie below 2^53: as doubles they come as numbers, as BIGINT they would come as text. */
+/**
+ * Offsets and byte counts are below 2^53, so they are cast to DOUBLE to arrive as numbers. BIGINT would
+ * arrive as text.
+ */
 const fields = `id, source, object_key AS "objectKey", position, topic, kafka_partition AS "kafkaPartition",
   kafka_offset::DOUBLE AS "kafkaOffset", reason, fault_at::DOUBLE AS "faultAt", raw_bytes::DOUBLE AS "rawBytes",
   raw_cut AS "rawCut", content_hash AS "contentHash", quarantined_at::VARCHAR AS "quarantinedAt", run_id AS "runId"`;
@@ -79,7 +82,10 @@ const readPieces = async <Piece extends { readonly id: string }>(
   return rows as Piece[];
 };
 
-/** The runs that replayed pieces of a table, by the pieces' ids: another table of the same source has the same ids. */
+/**
+ * Maps entry ids to the runs that replayed them. It filters by table, since tables with the same source share
+ * ids.
+ */
 const replaysOf = async (db: Db, table: string, ids: readonly string[]): Promise<Map<string, string>> => {
   const found = await db.query<{ quarantine_id: string; run_id: string }>(
     'SELECT quarantine_id, run_id FROM consolidate_replays WHERE table_name = $1 AND quarantine_id = ANY ($2)',
@@ -88,7 +94,7 @@ const replaysOf = async (db: Db, table: string, ids: readonly string[]): Promise
   return new Map(found.rows.map(({ quarantine_id, run_id }) => [quarantine_id, run_id]));
 };
 
-/** What was replayed is out of the quarantine, though its row stays as evidence. */
+/** Filters out replayed entries, whose rows stay in the quarantine table as evidence. */
 const withoutReplayed = async <Piece extends { readonly id: string }>(
   db: Db,
   table: string,
@@ -102,7 +108,7 @@ const withoutReplayed = async <Piece extends { readonly id: string }>(
   return pieces.filter(({ id }) => !replays.has(id));
 };
 
-/** What is in the quarantine of a table, oldest first. */
+/** Lists a table's quarantine entries that have not been replayed, oldest first. */
 export const listQuarantine = async (
   deps: QuarantineDeps,
   table: string,
@@ -114,7 +120,7 @@ export const listQuarantine = async (
   return (await withoutReplayed(deps.pool, table, pieces)).slice(0, limit);
 };
 
-/** The same, with their bytes. */
+/** Like `listQuarantine`, but includes each entry's bytes. */
 export const readQuarantine = async (
   deps: QuarantineDeps,
   session: DuckSession,
@@ -127,7 +133,7 @@ export const readQuarantine = async (
   return left.map((piece) => ({ ...piece, raw: Buffer.from(piece.raw, 'hex') }));
 };
 
-/** One piece with its bytes, or undefined. */
+/** Returns one quarantine entry with its bytes, or undefined. */
 export const showQuarantined = async (
   deps: QuarantineDeps,
   table: string,
@@ -137,7 +143,7 @@ export const showQuarantined = async (
   return (await readQuarantine(deps, session, table, { id }))[0];
 };
 
-/** The runs that replayed what a run had quarantined. */
+/** Returns the ids of the runs that replayed entries quarantined by `runId`. */
 export const replayingRuns = async (
   deps: QuarantineDeps,
   session: DuckSession,

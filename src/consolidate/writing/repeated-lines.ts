@@ -12,7 +12,10 @@ import { type Batch, enumerate } from '../plan.ts';
 import type { BatchReading } from '../reading/pool.ts';
 import { fileStates } from '../reading/protocol.ts';
 
-/** Inserts rows, each as SQL text: `('a', 1)`. A statement has a few thousand of them: DuckDB parses it whole. */
+/**
+ * Inserts rows given as SQL text, such as `('a', 1)`. Each statement has at most 5,000, because DuckDB parses
+ * it in memory.
+ */
 export const insertRows = async (
   connection: DuckSession['connection'],
   table: string,
@@ -23,10 +26,15 @@ export const insertRows = async (
   }
 };
 
-/** Where an object lies, whichever folder of its source a run was given. */
+/**
+ * Returns SQL for an object's full URL, which is the same whichever parent folder a run uses as its source.
+ */
 const place = (row: string): string => `${row}.source || '/' || ${row}.object_key`;
 
-/** Objects of a batch that were taken before, with other content: a file that grew, or was read half written. */
+/**
+ * Returns the keys of objects previously ingested with different content, such as files that grew or were
+ * read half-written.
+ */
 export const rewrittenKeys = ({ files }: Batch, { states }: Pick<BatchReading, 'states'>): string[] => {
   const keys: string[] = [];
   for (const [index, file] of enumerate(files))
@@ -36,9 +44,9 @@ export const rewrittenKeys = ({ files }: Batch, { states }: Pick<BatchReading, '
 };
 
 /**
- * Takes out of `events` (a SELECT of staged documents) what the table has of the same objects already, each document as
- * often as it is there: of a file that grew, only the new lines are left. Answers the SELECT of the rest, which reads a
- * temporary table `repeated_lines`, and how many were taken out.
+ * Removes from `events` (a SELECT of staged documents) the documents that the table already has from the same
+ * objects, once per stored occurrence. For a file that grew, only the new lines remain. Returns the SELECT of
+ * the rest, which reads the temporary table `repeated_lines`, and the number removed.
  */
 export const withoutRepeated = async (
   { lake, session: { connection }, files }: RewriteDeps,
@@ -52,7 +60,7 @@ export const withoutRepeated = async (
   await insertRows(connection, 'rewritten_objects', places);
   const nth = (row: string): string =>
     `row_number() OVER (PARTITION BY ${place(row)}, ${row}.document ORDER BY ${row}.position) AS nth`;
-  // As it is now: batches before this one may hold lines of the same object.
+  // Reload the table, because earlier batches may contain lines of the same object.
   const scan = await planFiles(lake, await loadTable(lake, formatTableName(table.name)));
   using held = await files.hold(scanLocations(scan));
   await connection.run(

@@ -46,14 +46,14 @@ export const quarantineColumns: TableDefinition['columns'] = [
   { name: 'run_id', type: 'string', required: true },
 ];
 
-/** `kconnect.events` has its quarantine beside it. */
+/** Returns the name of an events table's quarantine table. */
 export const quarantineTable = (table: string): string => `${table}_quarantine`;
 
 const kafkaColumns = ['topic', 'kafka_partition'];
 
 /**
- * Reads `--partition day(ingested_at),topic`. Allowed are hour, day, month or year of `ingested_at`, and `topic`
- * and `kafka_partition` as they are: what every row of a batch can share, so that a batch is one file.
+ * Parses `--partition day(ingested_at),topic`. Accepts hour, day, month or year of `ingested_at`, `topic` and
+ * `kafka_partition`. All rows of a batch can share these values, so a batch is one file.
  * @throws ExpectedError
  */
 export const parsePartitionBy = (text: string): PartitionBy[] =>

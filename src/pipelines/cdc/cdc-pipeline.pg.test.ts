@@ -89,7 +89,7 @@ it('a PostgreSQL table by logical replication: rows, changes and deletes, each o
   await run('2024-01-01T03:05:00Z');
   expect(await fixture.rows('silver.contas', 'count(*) AS n')).toEqual([{ n: '3' }]);
 
-  // What a TRUNCATE took is deleted with its history; rows of the same transaction after it are there.
+  // TRUNCATE moves the rows to the history table. Rows inserted after it in the same transaction survive.
   await source.run(
     'BEGIN; INSERT INTO contas VALUES (5, 5); TRUNCATE contas; INSERT INTO contas VALUES (1, 12), (6, 6); COMMIT',
   );
@@ -106,7 +106,7 @@ it('a PostgreSQL table by logical replication: rows, changes and deletes, each o
     { id: '4', saldo: '4.0000000000', motivo: 'removida' },
   ]);
   expect(await fixture.rows('silver.contas_quarentena')).toEqual([]);
-  // Once: neither a run without changes nor silver made anew from the whole log does it again.
+  // Neither a run without changes nor a rebuild from the whole log repeats the truncation.
   await run('2024-01-01T05:05:00Z');
   fixture.setClock('2024-01-01T06:05:00Z');
   await fixture.run(pipeline, { rebuild: true }, { env: { SOURCE_URL: source.url } });
@@ -155,7 +155,7 @@ it('status, metrics and alerts tell what the source keeps: a slot that is not re
   expect(Number(/source_kept_bytes\{[^}]*\} (\d+)/.exec(text)?.[1])).toBeGreaterThan(5_000_000);
   expect(text).toContain('lastro_pipeline_source_unread_seconds{pipeline="contas"');
 
-  // A source that is away is said, and stops nothing.
+  // If the source is unreachable, the status reports the error instead of throwing.
   const away = await statusOf('postgres://127.0.0.1:9/x');
   expect(away.holdError).toContain('ECONNREFUSED');
   expect(away.hold).toBeNull();

@@ -2,13 +2,14 @@ import { recordValue } from './pg-value.ts';
 import type { OldRow, Relation, Tuple } from './pgoutput.ts';
 
 /**
- * One change of a row as a record: the row's columns by name, and beside them
+ * One row change as a record: the row's columns by name, plus these fields.
  *
- * - `_op`: `snapshot`, `insert`, `update`, `delete`, `truncate`
- * - `_lsn`: where the transaction's commit lies in the source's log, as a whole number; `_seq`: the change's place
- *   in it. Greater by both is newer. `_xid`, `_commit`: the transaction and its time
- * - `_looked_up`: columns that the update did not send (TOASTed, unchanged) and that were read from the table
- *   afterwards; `_unavailable`: those whose row was gone by then, which are null
+ * - `_op`: `snapshot`, `insert`, `update`, `delete` or `truncate`
+ * - `_lsn`, `_seq`: the commit's WAL position as an integer, and the change's index in the transaction
+ *   (higher is newer)
+ * - `_xid`, `_commit`: the transaction's id and commit time
+ * - `_looked_up`: unchanged TOASTed columns that the update did not send, read from the table afterwards
+ * - `_unavailable`: such columns whose row was deleted by then; they are null
  */
 export type ChangeRecord = { [column: string]: string | number | boolean | null | string[] };
 
@@ -29,7 +30,10 @@ const facts = (
   _commit: committedAt.toISOString(),
 });
 
-/** The values of a tuple that are known. An unsent one is taken from the whole old row where there is one. */
+/**
+ * Returns a tuple's known values and its unsent columns. An unsent value comes from the full old row, if
+ * there is one.
+ */
 const valuesOf = (
   relation: Relation,
   row: Tuple,
@@ -45,7 +49,7 @@ const valuesOf = (
   return { values, unsent };
 };
 
-/** The old row: its key alone, as the other columns of it are not sent, or all of it. */
+/** Returns the old row's values: all columns if the full row was sent, otherwise only the key. */
 const oldValues = (relation: Relation, { kind, tuple }: OldRow): ChangeRecord =>
   Object.fromEntries(
     relation.columns.flatMap(({ name, typeOid, isKey }, n) =>
@@ -63,8 +67,8 @@ export type RowChange =
   | { readonly kind: 'truncate' };
 
 /**
- * The records of one change, and what of them is still to be read. An update of the key is a deletion and an insertion:
- * the row under the old key is gone. `seq` counts in steps of two for it.
+ * Converts one change to records, and lists the values that must still be read from the table. An update of
+ * the key also yields a delete record for the old key, which is why `seq` advances in steps of two.
  */
 export const toRecords = (
   relation: Relation,

@@ -10,7 +10,10 @@ import {
 } from '../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 
-/** `mudancas.ibge_localidades`: every change that was derived from a pipeline's snapshots. */
+/**
+ * Returns the name of the table of changes derived from a pipeline's snapshots, such as
+ * `mudancas.ibge_localidades`.
+ */
 export const changesTable = (pipeline: string): string => `mudancas.${pipeline}`;
 
 const definition: TableDefinition = {

@@ -16,18 +16,18 @@ export type LogCursor = { readonly lsn: bigint; readonly skip: number };
 export type LogPage = {
   readonly records: ChangeRecord[];
   readonly missing: MissingValue[];
-  /** null: the log was read as far as `upTo`. */
+  /** Start of the next page. Null if the log was read up to `upTo`. */
   readonly next: LogCursor | null;
-  /** Every transaction before it is in this page or an earlier one, whole. */
+  /** All transactions before this LSN are fully contained in this page or earlier ones. */
   readonly complete: bigint;
 };
 
 export type LogLimits = { readonly changes: number; readonly bytes: number };
 
 /**
- * Reads the changes of one table from `place` up to the position `upTo`, or as many as fit a page. A page may end within
- * a transaction: the order of its changes is the same whenever the log is read, so the next page skips those it had.
- * @throws Error for a table whose old rows can't be told apart
+ * Reads one table's changes from a cursor up to `upTo`, or until the page is full. A page may end inside a
+ * transaction: its changes always come in the same order, so the next page skips those already read.
+ * @throws Error if the table has REPLICA IDENTITY NOTHING
  */
 export const readLogPage = async (
   request: Omit<ReplicationRequest, 'from' | 'signal'>,
@@ -62,19 +62,21 @@ const openPage = (table: SourceTable, place: LogCursor) => {
   const key = keyColumns(table).map(({ name }) => name);
   let transaction: Open | undefined;
   let complete = place.lsn;
-  // What the first transaction of the page still has to leave out.
+  // Number of changes to skip in the page's first transaction.
   let skip = place.skip;
 
   const page = {
     changes: 0,
     bytes: 0,
-    /** Between transactions the server may be further than our last one: nothing of ours lay in between. */
+    /**
+     * Between transactions, advances to the server's position, since no change of this table lies before it.
+     */
     atRest: (position: bigint): bigint | undefined => {
       if (transaction) return undefined;
       if (position > complete) complete = position;
       return complete;
     },
-    /** Takes a message; gives the position that is reached where it ends a transaction. */
+    /** Handles a message. For a commit, returns the position reached. */
     take: (message: Message): bigint | undefined => {
       switch (message.kind) {
         case 'begin':

@@ -4,7 +4,7 @@ import { startTcpProxy, type TcpProxy } from '../../../test/services/tcp-proxy.t
 import { pgLogicalSource } from './pg-logical.ts';
 import { withClient } from './pg-source.ts';
 
-// The machine of a source is lost without a word while a run waits for it: the run must end, and let others try.
+// If the source's host silently disappears, a waiting run must fail, so that other runs can proceed.
 
 let source: LogicalPostgres;
 let proxy: TcpProxy;
@@ -34,7 +34,7 @@ it('fails the reading of a log', async () => {
   const ask = (next: string | null) => read({ ...request, next, env: { SOURCE_URL: proxy.url } });
   const { next } = await ask(null);
   setTimeout(proxy.lose, 1_000);
-  // A position that the log does not reach: the stream waits for it.
+  // The WAL never reaches this position, so the stream keeps waiting.
   const endless = ask(JSON.stringify({ ...JSON.parse(next ?? ''), upTo: 'F/0' }));
   await expect(endless).rejects.toThrow('the database stopped responding');
 }, 60_000);

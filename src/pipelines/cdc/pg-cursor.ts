@@ -18,20 +18,20 @@ export type CursorSourceOptions = SourceDatabase & {
   /** A column that grows with every insert and update: `atualizado_em`, or a number from a sequence. */
   readonly cursor: string;
   /**
-   * How far behind the last value the next reading begins: `10 minutes` for a time, `1000` for a number. A row gets its
-   * value when it is written and is seen when its transaction commits: take more than the longest transaction lasts.
+   * How far before the watermark the next read starts: `10 minutes` for a time, `1000` for a number. A row
+   * gets its value when written but is visible only on commit, so choose more than the longest transaction.
    */
   readonly overlap: string;
-  /** Rows of one page. Default 20,000. */
+  /** Max rows per page. Default 20,000. */
   readonly pageRows?: number;
 };
 
 /**
- * A table of PostgreSQL by a column that grows. Every reading takes the rows from the last value on, less the overlap;
- * rows that come twice change nothing, as silver merges by key.
+ * Reads a PostgreSQL table incrementally by an increasing column. Each read starts at the watermark minus the
+ * overlap. Rows read twice are harmless, since silver merges by key.
  *
- * It can't see deletions, changes that leave the cursor column alone, and rows that commit later than the overlap
- * allows for. Where that matters, use `pgLogicalSource`.
+ * It misses deletions, updates that do not change the cursor column, and rows that commit later than the
+ * overlap allows. If that matters, use `pgLogicalSource`.
  */
 export const pgCursorSource = (options: CursorSourceOptions): CustomSource => ({
   kind: 'custom',
@@ -77,7 +77,7 @@ const requireCursorValues = async (db: Db, table: SourceTable, { name }: TableCo
   );
 };
 
-/** The last value less the overlap, as a literal. */
+/** Returns the watermark minus the overlap, as a SQL literal. */
 const beginning = async (
   db: Db,
   { type }: TableColumn,

@@ -18,21 +18,23 @@ import {
 export type LogicalSourceOptions = SourceDatabase & {
   /** `schema.table`; without a schema it is `public`. It needs a primary key. */
   readonly table: string;
-  /** Made by the owner of the source: `CREATE PUBLICATION lastro FOR TABLE …`. */
+  /** Name of the publication, created by the source's owner: `CREATE PUBLICATION lastro FOR TABLE …`. */
   readonly publication: string;
-  /** Made here where it is missing. One for each pipeline. Default: `lastro_<schema>_<table>`. */
+  /**
+   * Replication slot, created if missing. Each pipeline needs its own. Default: `lastro_<schema>_<table>`.
+   */
   readonly slot?: string;
-  /** Most changes, or rows of the first reading, of one page. Default 20,000. */
+  /** Max changes, or rows of the initial snapshot, per page. Default 20,000. */
   readonly pageRows?: number;
-  /** Most bytes of one page, as the source sends them. Default 16 MiB. */
+  /** Max bytes per page, as sent by the source. Default 16 MiB. */
   readonly pageBytes?: number;
-  /** More of its log than this, kept by the source for the slot, is an alert. Default 1 GiB. */
+  /** An alert is raised if the slot retains more WAL than this on the source. Default 1 GiB. */
   readonly keptBytesLimit?: number;
 };
 
 /**
- * What finds the next page. First the table itself, in the order of its key, from when the slot is there; then the log
- * from that moment on: what changed while the table was read is in both, and the log, being newer, wins.
+ * Cursor of the next page. After the slot is created, the table is read in key order, and then the WAL from
+ * the slot's start. Changes made during the table read appear in both; the WAL record is newer and wins.
  */
 type Next =
   | { phase: 'table'; after: string[] | null; from: string }
@@ -88,7 +90,10 @@ const tablePage = (
     };
   });
 
-/** Everything that was committed by now is taken: a later end would move away while it is read. */
+/**
+ * Returns a cursor for the WAL up to its current position. The end is fixed, so that the read ends despite
+ * new writes.
+ */
 const logFrom = (from: LogPosition, now: LogPosition): Next => ({
   phase: 'log',
   lsn: formatLsn(from.lsn),
@@ -121,12 +126,12 @@ const logPage = async (
 };
 
 /**
- * A table of PostgreSQL by logical replication (`pgoutput`): every insert, update, delete and truncate, each once, in
- * the order of their commits. The first window also reads the table itself. The watermark is a position of the log; the
- * source is told that it may forget what lies before only after it is committed here.
+ * Reads a PostgreSQL table by logical replication (`pgoutput`): every insert, update, delete and truncate,
+ * once each, in commit order. The first window also reads a snapshot of the table. The watermark is a WAL
+ * position, which is confirmed to the source only after it is committed here.
  *
- * Reading needs `wal_level = logical`, a role with REPLICATION, a publication, and a primary key. See change-record.ts
- * for what a record is.
+ * Requires `wal_level = logical`, a role with REPLICATION, a publication and a primary key. change-record.ts
+ * describes the records.
  */
 export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => {
   const slot = slotOf(options);
@@ -136,7 +141,7 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
   };
   return {
     kind: 'custom',
-    // Log positions start again if the source is restored or moved, so they cannot order all time.
+    // WAL positions restart if the source is restored or moved, so they cannot order records across windows.
     inOrder: true,
     name: `postgres log ${options.table} publication ${options.publication} slot ${slot}`,
     read: async ({ next, watermark, env, signal }) => {

@@ -16,15 +16,15 @@ const parameters = (columns: readonly TableColumn[], first = 1): string =>
   columns.map(({ type }, n) => `$${first + n}::${type}`).join(', ');
 
 export type RowsRequest = {
-  /** The columns that order the rows; together they tell each from all others. */
+  /** The sort columns. Together they must be unique. */
   readonly order: readonly TableColumn[];
-  /** The texts of these columns of the row that was read last. */
+  /** The sort columns' values, as text, in the last row read. */
   readonly after: readonly string[] | null;
   readonly limit: number;
   readonly where?: string;
 };
 
-/** One page of rows in order, and where the next one begins (null: there is none). */
+/** Reads one page of rows in order. `next` is the cursor of the next page, or null after the last. */
 export const readRows = async (
   db: Db,
   table: SourceTable,
@@ -46,8 +46,8 @@ export const readRows = async (
 const lookupsAtOnce = 500;
 
 /**
- * Reads the values that updates did not send. What is read is the row as it is now: if it was changed since, that
- * change follows with its own values; if it is gone, its deletion follows.
+ * Reads the values that updates did not send from the current row. If the row has since been changed or
+ * deleted, a later record reflects that.
  */
 export const lookUp = async (db: Db, table: SourceTable, missing: readonly MissingValue[]): Promise<void> => {
   const key = keyColumns(table);

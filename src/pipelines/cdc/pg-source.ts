@@ -3,7 +3,7 @@ import { watchConnections } from '../../platform/postgres/lost-connections.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { valueSettings } from './pg-value.ts';
 
-/** How the database of a source is reached: the name of the variable that has its address. */
+/** `urlFrom` names the environment variable that holds the source database's URL. */
 export type SourceDatabase = { readonly urlFrom: string };
 
 /** @throws Error naming the variable */
@@ -15,8 +15,8 @@ export const sourceUrl = ({ urlFrom }: SourceDatabase, env: NodeJS.ProcessEnv): 
 };
 
 /**
- * Connects under the settings that make every value's text the same everywhere. A connection whose server is gone is cut:
- * a run that waited for it would keep all others of its pipeline out.
+ * Connects with settings that make the text form of values the same on every server. The connection is closed
+ * if the server disappears, since a hanging run would block all other runs of its pipeline.
  */
 export const connectSource = async (url: string, config: pg.ClientConfig = {}): Promise<pg.Client> => {
   const client = new pg.Client({
@@ -26,7 +26,8 @@ export const connectSource = async (url: string, config: pg.ClientConfig = {}): 
     application_name: 'lastro pipelines',
     ...config,
   });
-  // A lost connection fails the statement that is under way; the event by itself would end the process.
+  // A lost connection already fails the running statement. An unhandled `error` event would crash the
+  // process.
   client.on('error', () => {});
   await client.connect();
   watchConnections({ connectionString: url })(client);

@@ -3,7 +3,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 export type TableColumn = {
   readonly name: string;
   readonly typeOid: number;
-  /** As SQL writes it: `bigint`, `numeric`, `public.estado`. */
+  /** SQL name of the type: `bigint`, `numeric`, `public.estado`. */
   readonly type: string;
   readonly isKey: boolean;
 };
@@ -15,13 +15,13 @@ export type SourceTable = {
   readonly columns: readonly TableColumn[];
 };
 
-/** A name for PostgreSQL's SQL. */
+/** Quotes a PostgreSQL identifier. */
 export const pgName = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 export const pgTable = ({ schema, table }: { schema: string; table: string }): string =>
   `${pgName(schema)}.${pgName(table)}`;
 
-/** `pedidos` or `vendas.pedidos`; without a schema it is `public`. @throws Error */
+/** Parses `pedidos` or `vendas.pedidos`. The default schema is `public`. @throws Error */
 export const parseTable = (text: string): { schema: string; table: string } => {
   const parts = text.split('.');
   const [schema = '', table = ''] = parts.length === 1 ? ['public', text] : parts;
@@ -31,9 +31,9 @@ export const parseTable = (text: string): { schema: string; table: string } => {
 };
 
 /**
- * The columns of a table, in order, with those of its primary key. Generated columns are left out, as pgoutput leaves
- * them out.
- * @throws Error where the table is not there, or has no primary key
+ * Reads a table's columns in order, and marks those of the primary key. Generated columns are omitted, as in
+ * pgoutput.
+ * @throws Error if the table does not exist or has no primary key
  */
 export const readTable = async (db: Db, name: string): Promise<SourceTable> => {
   const { schema, table } = parseTable(name);
@@ -63,7 +63,7 @@ export const keyColumns = ({ columns }: SourceTable): TableColumn[] => columns.f
 export const textColumns = (columns: readonly TableColumn[]): string =>
   columns.map(({ name }) => `${pgName(name)}::text AS ${pgName(name)}`).join(', ');
 
-/** Address of the source for people, without the user and the password. */
+/** Returns the source's address for display, without user and password. */
 export const sourceAddress = (url: string, table: SourceTable): string => {
   const { hostname, port, pathname } = new URL(url);
   return `postgres://${hostname}:${port || 5432}${pathname} ${table.schema}.${table.table}`;

@@ -1,7 +1,9 @@
-/** Types whose text is not taken over as it is. All others stay PostgreSQL's text, so that no digit is lost. */
+/**
+ * OIDs of the types that are converted. All others keep PostgreSQL's text form, so that no precision is lost.
+ */
 const oid = { bool: 16, timestamp: 1114, timestamptz: 1184 } as const;
 
-/** Settings under which PostgreSQL writes every value in one way, whatever the server's own are. */
+/** Session settings that fix the text form of values, regardless of the server's defaults. */
 export const valueSettings =
   '-c TimeZone=UTC -c DateStyle=ISO -c IntervalStyle=iso_8601 -c extra_float_digits=1 -c bytea_output=hex';
 
@@ -12,7 +14,7 @@ export const valueSettings =
 export const recordValue = (typeOid: number, text: string | null): string | boolean | null => {
   if (text === null) return null;
   if (typeOid === oid.bool) return text === 't' || text === 'true';
-  // `infinity` and years before Christ have no ISO form: they stay as they are.
+  // `infinity` and BC dates have no ISO form, so they are left unchanged.
   const isPlain = /^\d{4,}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)?(\+00)?$/.test(text);
   if (isPlain && typeOid === oid.timestamp) return text.replace(' ', 'T');
   if (isPlain && typeOid === oid.timestamptz) return text.replace(' ', 'T').replace('+00', 'Z');

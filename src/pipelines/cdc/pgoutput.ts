@@ -3,7 +3,7 @@
  * in "Logical Replication Message Formats". Values stay the text that PostgreSQL writes.
  */
 
-/** A value: its text, null, or undefined where an update left a TOASTed value as it was and did not send it. */
+/** A row's values: text, null, or undefined for an unchanged TOASTed value that an update did not send. */
 export type Tuple = readonly (string | null | undefined)[];
 
 export type RelationColumn = { readonly name: string; readonly typeOid: number; readonly isKey: boolean };
@@ -12,7 +12,7 @@ export type Relation = {
   readonly oid: number;
   readonly schema: string;
   readonly table: string;
-  /** What identifies old rows: the key, nothing at all, the whole row, or the columns of an index. */
+  /** The replica identity: the primary key, nothing, the whole row, or the columns of an index. */
   readonly identity: 'default' | 'nothing' | 'full' | 'index';
   readonly columns: readonly RelationColumn[];
 };
@@ -28,7 +28,7 @@ export type Message =
   | { readonly kind: 'update'; readonly oid: number; readonly old: OldRow | null; readonly row: Tuple }
   | { readonly kind: 'delete'; readonly oid: number; readonly old: OldRow }
   | { readonly kind: 'truncate'; readonly oids: readonly number[] }
-  /** Origins, types and messages of other programs: nothing that changes a row. */
+  /** Origin, type and logical messages, none of which changes a row. */
   | { readonly kind: 'other' };
 
 /** Milliseconds from 1970 to PostgreSQL's own epoch, 2000-01-01. */
@@ -134,7 +134,7 @@ const readUpdate = (reader: Reader): Message => {
   return { kind: 'update', oid, old, row: readTuple(reader) };
 };
 
-/** @throws Error for bytes that are no pgoutput of this version */
+/** Decodes one pgoutput message. @throws Error if it is not valid in protocol version 1 */
 export const decodeMessage = (data: Buffer): Message => {
   const reader = readerOf(data);
   const kind = reader.byte();

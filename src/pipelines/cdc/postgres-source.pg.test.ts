@@ -16,7 +16,7 @@ afterAll(() => source.close());
 
 const env = (): NodeJS.ProcessEnv => ({ SOURCE_URL: source.url });
 
-/** Reads a window: all pages from `watermark` on. `die` ends it after so many pages, as a kill would. */
+/** Reads all pages of a window from `watermark` on. `die` stops after that many pages, to simulate a kill. */
 const readWindow = async (
   from: CustomSource,
   watermark: string | null,
@@ -45,7 +45,7 @@ const readWindow = async (
   return { rows, pages, next, watermark: reached };
 };
 
-/** The state that the records, in whatever order they come, make of a table. */
+/** Returns the table state that results from applying the records, given in any order. */
 const stateOf = (rows: readonly Row[]): Record<string, Row> => {
   const newer = (a: Row, b: Row): number =>
     Number(BigInt(a._lsn ?? 0) - BigInt(b._lsn ?? 0)) || Number(a._seq ?? 0) - Number(b._seq ?? 0);
@@ -257,7 +257,7 @@ describe('a slot', () => {
     const other = `7 ${first.watermark?.split(' ')[1]}`;
     await expect(readWindow(from, other)).rejects.toThrow('now a different database');
     const second = await readWindow(from, null);
-    // A segment of 16 MB each, however little is in it.
+    // Each WAL switch uses up a 16 MB segment, however little it contains.
     for (let n = 0; n < 5; n++) {
       await source.run('CREATE TABLE lixo (); DROP TABLE lixo');
       await source.run('SELECT pg_switch_wal()');
@@ -325,7 +325,7 @@ describe('a table by a cursor', () => {
     const first = await readWindow(cursor({ pageRows: 4 }), null);
     expect(first.rows.map(({ id }) => id)).toEqual(Array.from({ length: 25 }, (_, n) => String(n + 1)));
     expect(first.watermark).toBe('2024-01-01 00:12:00+00');
-    // Committed late: its value lies before the last one that was seen.
+    // A late commit: its cursor value is before the watermark.
     await source.run(`INSERT INTO ${table} VALUES (99, 'late', 0, '2024-01-01 00:05Z')`);
     const second = await readWindow(cursor(), first.watermark);
     expect(second.rows.map(({ id }) => id)).toContain('99');

@@ -6,8 +6,8 @@ import type { SourceHold } from '../definition/declaration.ts';
 import { parseTable } from './pg-table.ts';
 
 /**
- * What the slot was to keep is gone, so changes are missing for good. Going on would hide that: the table has to be
- * read anew.
+ * The WAL that the slot should have retained is gone, so changes are permanently lost. Continuing would hide
+ * the loss; the table must be reloaded.
  */
 export class SlotLostError extends ExpectedError {
   constructor(slot: string, found: string) {
@@ -21,12 +21,15 @@ export class SlotLostError extends ExpectedError {
   }
 }
 
-/** How far a reading came, and in which database: after a restore, positions of the old one mean nothing. */
+/**
+ * A WAL position and the database's system identifier. After a restore, positions of the old database are
+ * meaningless.
+ */
 export type LogPosition = { readonly system: string; readonly lsn: bigint };
 
 export const formatPosition = ({ system, lsn }: LogPosition): string => `${system} ${formatLsn(lsn)}`;
 
-/** @throws Error for a watermark that is none of ours */
+/** Parses a watermark written by `formatPosition`. @throws Error if it has another format */
 export const parsePosition = (text: string): LogPosition => {
   const [system = '', lsn = ''] = text.split(' ');
   if (!/^\d+$/.test(system))
@@ -40,9 +43,10 @@ const walPage = 8192n;
 const longestPageHeader = 40n;
 
 /**
- * The database's own number, and the end of its log: everything that was committed lies before it, also what is not
- * flushed yet (`synchronous_commit = off`); the stream sends that when it is. At the start of a page the end is given
- * behind the page's header, where no record can end, so the stream would never come that far.
+ * Returns the system identifier and the WAL insert position. Every commit lies before it, including unflushed
+ * ones (`synchronous_commit = off`), which the stream sends once flushed. At the start of a WAL page,
+ * PostgreSQL reports the position after the page header. No record ends there, so the stream would never
+ * reach it; it is rounded down.
  */
 export const currentPosition = async (db: Db): Promise<LogPosition> => {
   const { rows } = await db.query<{ system: string; lsn: string }>(
@@ -68,7 +72,8 @@ type SlotRow = {
 };
 
 const readSlot = async (db: Db, slot: string): Promise<SlotRow | null> => {
-  // The columns invalidation_reason and inactive_since came with PostgreSQL 17; to_jsonb asks for them where they are.
+  // `invalidation_reason` and `inactive_since` exist only from PostgreSQL 17, so they are read through
+  // to_jsonb.
   const { rows } = await db.query<SlotRow>(
     `SELECT plugin, database, current_database() AS here, active, wal_status, to_jsonb(s) ->> 'invalidation_reason' AS invalidation_reason,
             confirmed_flush_lsn::text AS confirmed,
@@ -90,16 +95,16 @@ export const slotRetention = async (
     row && {
       bytes: Number(row.kept ?? 0),
       state: row.wal_status ?? 'unknown',
-      // Before PostgreSQL 17 the source does not say.
+      // Versions before PostgreSQL 17 do not report this.
       unreadSeconds: row.active || row.unread === null ? null : Math.max(0, Number(row.unread)),
     }
   );
 };
 
 /**
- * The position to read from: that of the last commit here, or, the first time, that of the slot, which is made where
- * it is missing.
- * @throws SlotLostError where changes in between are gone
+ * Returns the position to read from: the watermark, or on the first run the slot's position. Creates the slot
+ * if needed.
+ * @throws SlotLostError if changes since the watermark are lost
  */
 export const openSlot = async (db: Db, slot: string, watermark: LogPosition | null): Promise<LogPosition> => {
   const { system } = await currentPosition(db);
@@ -144,8 +149,9 @@ const inUse = '55006';
 const inUseMs = 10_000;
 
 /**
- * Retries while the slot is in use: the source takes a moment to notice that the previous connection has ended.
- * @throws what `work` throws, also if the slot stays in use
+ * Retries while the slot is in use: the source takes a moment to notice that the previous connection has
+ * ended.
+ * @throws any error of `work`, including the in-use error after 10 seconds
  */
 export const retryWhileInUse = async <T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> => {
   for (let waited = 0; ; waited += 50) {
@@ -160,8 +166,8 @@ export const retryWhileInUse = async <T>(work: () => Promise<T>, signal?: AbortS
 };
 
 /**
- * Lets the source forget what lies before a position that is committed here. Once more, or with an older position, it
- * changes nothing.
+ * Advances the slot to a position committed here, so that the source can discard older WAL. Idempotent; an
+ * older position has no effect.
  */
 export const confirmSlot = async (db: Db, slot: string, { system, lsn }: LogPosition): Promise<void> => {
   if ((await currentPosition(db)).system !== system) return;
@@ -175,8 +181,8 @@ export const confirmSlot = async (db: Db, slot: string, { system, lsn }: LogPosi
 };
 
 /**
- * Checks that a publication has the table with all of its changes.
- * @throws Error with the statement that mends it
+ * Checks that a publication includes the table and all kinds of changes.
+ * @throws Error with the SQL statement that fixes it
  */
 export const checkPublication = async (db: Db, publication: string, name: string): Promise<void> => {
   const { schema, table } = parseTable(name);

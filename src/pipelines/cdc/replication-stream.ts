@@ -12,13 +12,13 @@ import { connectSource } from './pg-source.ts';
 import { pgName } from './pg-table.ts';
 import { decodeMessage, type Message } from './pgoutput.ts';
 
-/** What comes over the stream. `caughtUpTo`: everything before this position has been sent. */
+/** An event of the replication stream. `caughtUpTo`: everything before this position has been sent. */
 export type StreamEvent =
   | { readonly kind: 'message'; readonly message: Message; readonly bytes: number }
   | { readonly kind: 'position'; readonly caughtUpTo: bigint };
 
 export type ReplicationStream = {
-  /** The next event, as long as there may be one. @throws the connection's failure */
+  /** Waits for the next event. @throws the connection's error */
   readonly next: () => Promise<StreamEvent>;
   readonly close: () => Promise<void>;
 };
@@ -27,23 +27,26 @@ export type ReplicationRequest = {
   readonly url: string;
   readonly slot: string;
   readonly publication: string;
-  /** Transactions that were committed before it are not sent. It is also what the server is told we have. */
+  /**
+   * Start position: earlier transactions are not sent. Status updates also report it as the confirmed
+   * position.
+   */
   readonly from: bigint;
   readonly signal: AbortSignal;
 };
 
-/** Messages that may wait here before the socket is left unread. */
+/** Max buffered messages before the socket is paused. */
 const maxWaiting = 5_000;
-/** How often the server is asked where it is: while nothing changes it says nothing by itself. */
+/** Interval for polling the server's WAL position, which an idle server does not send unprompted. */
 const askMs = 200;
 
 /**
- * Opens a logical replication connection on a slot. It never tells the server that more was taken than `from`: what
- * the slot may forget is said elsewhere, after the commit. What is not read waits in the server.
+ * Opens a logical replication connection on a slot. It never confirms a position beyond `from`; `confirmSlot`
+ * does that after the commit. Unread messages stay on the server.
  */
 export const openReplication = async (request: ReplicationRequest): Promise<ReplicationStream> => {
   const { url, from, signal } = request;
-  // An option that the driver hands through and its types leave out.
+  // The driver supports the `replication` option, but its types omit it.
   const client = await connectSource(url, { replication: 'database' } as pg.ClientConfig);
   const connection = wireOf(client);
   const { stream } = connection;
@@ -53,13 +56,13 @@ export const openReplication = async (request: ReplicationRequest): Promise<Repl
   });
   const events = on(inbox, 'event', { highWaterMark: maxWaiting, lowWaterMark: maxWaiting / 2 });
   const fail = (error: unknown): void => void inbox.emit('error', error);
-  // Of several failures the first is thrown by `next`; one that nobody hears would end the process.
+  // `next` throws the first error. Without this listener, a later one would crash the process.
   inbox.on('error', () => {});
   const abort = (): void => fail(signal.reason);
   client.on('error', fail);
   connection.on('copyData', ({ chunk }) => {
     try {
-      // A server that hears nothing for its wal_sender_timeout ends the connection; it asks before.
+      // Reply to keepalives, or the server closes the connection after its wal_sender_timeout.
       if (requestsReply(chunk)) connection.sendCopyFromChunk(statusUpdate(from, false));
       const event = toEvent(chunk);
       if (event) inbox.emit('event', event);
@@ -73,7 +76,8 @@ export const openReplication = async (request: ReplicationRequest): Promise<Repl
     signal.removeEventListener('abort', abort);
     fail(new Error('the replication stream was closed'));
     const ended = client.end();
-    // What the server is still sending is not wanted any more: ending in good order would read it all.
+    // Destroy the socket, because a graceful close would first read everything that the server is still
+    // sending.
     stream.destroy();
     await ended.catch(() => {});
   };
@@ -88,7 +92,10 @@ export const openReplication = async (request: ReplicationRequest): Promise<Repl
   return { close, next: async () => ((await events.next()).value as [StreamEvent])[0] };
 };
 
-/** The statement of a stream ends only with it, so its beginning is told by the protocol. */
+/**
+ * Starts replication. The query resolves only when the stream ends, so this waits for the `replicationStart`
+ * event.
+ */
 const start = (
   client: pg.Client,
   connection: Wire,
@@ -109,7 +116,10 @@ const start = (
       });
   });
 
-/** `w`: a message of the plugin behind 24 bytes of positions. `k`: a keepalive with the position that was reached. */
+/**
+ * Decodes a chunk. `w`: a pgoutput message after a 24-byte header. `k`: a keepalive with the server's
+ * position.
+ */
 const toEvent = (chunk: Buffer): StreamEvent | undefined => {
   if (isLogData(chunk)) {
     return { kind: 'message', message: decodeMessage(chunk.subarray(25)), bytes: chunk.length };

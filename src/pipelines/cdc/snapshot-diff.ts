@@ -3,20 +3,20 @@ import type { FullSnapshot } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
 import { count, countEach } from '../transform/workspace.ts';
 
-/** Relations (anything that may stand behind FROM) of one table at two moments, with one row for each key. */
+/** Two snapshots of a table as SQL relations (anything valid after FROM), each with one row per key. */
 export type Snapshots = {
-  /** undefined: there was none before, so every row is new. */
+  /** The earlier snapshot. If undefined, every row is new. */
   readonly before: string | undefined;
   readonly after: string;
   readonly key: readonly string[];
-  /** The columns whose values are compared. Columns that one of the two lacks are to be given as null. */
+  /** The columns to compare. A column that one snapshot lacks must be selected there as null. */
   readonly columns: readonly string[];
 };
 
 /**
- * Refuses a snapshot that is not to be believed: an API that answers success with half of its list would otherwise delete
- * the other half. It stays in bronze, and a person decides.
- * @throws PipelineError it is empty, or much smaller than the one before
+ * Rejects an implausible snapshot. Otherwise an API that returns half of its list with a success status would
+ * delete the other half. The snapshot stays in bronze for a person to review.
+ * @throws PipelineError if it is empty or much smaller than the previous one
  */
 export const guardSnapshot = (
   { before, after }: { before: number; after: number },
@@ -32,10 +32,10 @@ export const guardSnapshot = (
 };
 
 /**
- * Derives what happened between two snapshots as the table `mudancas` of the session: `operacao` (insert, update,
- * delete), the key's columns, `antes` and `depois` (the row's columns as JSON, null where there was none) and `colunas`,
- * the names of those that changed. DuckDB joins the two on disk where they do not fit its memory.
- * @throws PipelineError a key is there twice: nothing was derived
+ * Compares two snapshots into the session table `mudancas`: `operacao` (insert, update, delete), the key
+ * columns, `antes` and `depois` (the row as JSON, or null if absent) and `colunas` (the changed columns).
+ * DuckDB spills the join to disk if needed.
+ * @throws PipelineError if a key is duplicated; nothing is derived then
  */
 export const diffSnapshots = async (
   session: DuckSession,

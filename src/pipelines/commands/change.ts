@@ -43,7 +43,7 @@ export const planCommand = (
           staleGold.add(pipeline.name);
         plans.push(await previewRun(deps, pipeline, { ...options, cadence, layer }));
       } catch (error) {
-        // A model that does not fit must not hide the plans of the others.
+        // One pipeline's error must not hide the plans of the others.
         if (pipelines.length === 1) throw error;
         plans.push({
           pipeline: pipeline.name,
@@ -186,7 +186,7 @@ export const diffCommand = (context: CliContext, name: string, options: DiffOpti
 
 const previousSnapshot = async (deps: PipelineDeps, table: string): Promise<string> => {
   const { metadata } = await loadTable(deps.lake, table);
-  // A snapshot of files that were joined has the rows of the one before.
+  // Skip compaction snapshots, which have the same rows as their parents.
   const changed = ancestry(metadata, metadata['current-snapshot-id']).find(
     ({ summary }) => summary.operation !== 'replace',
   );

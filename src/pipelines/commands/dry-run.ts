@@ -4,7 +4,7 @@ import type { RunOptions } from '../run.ts';
 import { silverTable } from '../transform/silver-tables.ts';
 import type { PipelineDeps } from '../types.ts';
 
-/** The plan of a run with these options. */
+/** Returns the plan of a run with these options, without running it. */
 export const previewRun = async (
   deps: PipelineDeps,
   pipeline: Pipeline,
@@ -12,7 +12,8 @@ export const previewRun = async (
 ): Promise<PipelinePlan> => {
   const whole = await planPipeline(deps, pipeline, { cadence, refill, rebuild: rebuild && layer !== 'gold' });
   if (layer === 'gold') {
-    // After a change of the silver model, gold's differences are those of a rebuild that this run does not do.
+    // If the silver model changed, the gold differences assume a rebuild that a gold-only run does not
+    // perform.
     const changes = whole.rebuild.length > 0 ? [] : whole.changes;
     return { ...firstWindows(whole, pipeline, 0), rebuild: [], changes };
   }

@@ -5,7 +5,9 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { writeOutputFile } from '../../platform/files/output-file.ts';
 import { definitionFor, readSample } from '../sample/propose.ts';
 
-/** The example that `lastro pipeline new` writes: works as it is, on an API that gives rates by day. */
+/**
+ * The template that `lastro pipeline new` writes. It runs unchanged against the sandbox's daily rates API.
+ */
 const example = (name: string, sandboxPort: number): string => `import { definePipeline } from 'lastro';
 
 // A pipeline is one file. LASTRO_PIPELINES names its folder; docs/pipelines.md explains every field.

@@ -14,7 +14,7 @@ import { print, showRun, withDeps } from './run.ts';
 
 export type QuarantineFilter = { reason?: string; column?: string; all?: boolean; limit?: number };
 
-/** What is in quarantine, oldest first; `replayed` rows only where all are asked for. */
+/** Lists quarantine entries, oldest first. Replayed entries are included only with `all`. */
 const listQuarantine = (
   deps: PipelineDeps,
   pipeline: Pipeline,
@@ -56,13 +56,15 @@ export const quarantineCommand = (
     await writeOutput(context, options.json, rows, text);
   });
 
-/** `lastro pipeline quarantine NAME --show ID`: the answer in bronze that it came in. */
+/**
+ * `lastro pipeline quarantine NAME --show ID`: prints the entry with the bronze response that contained it.
+ */
 export const showQuarantinedCommand = (context: CliContext, name: string, id: string): Promise<void> =>
   withDeps(context, async (deps) => {
     const pipeline = pipelineNamed(deps.catalogue, name);
     const [row] = await listQuarantine(deps, pipeline, { id, all: true });
     if (!row) throw new ExpectedError(`entry ${id} not found in the quarantine of ${name}`, 1);
-    // The record of a stream is the event itself, whole.
+    // For a stream, the record already is the whole event.
     if (pipeline.source.kind === 'stream') return print(context, JSON.stringify(row));
     const found = await findCapture(deps.pool, String(row['captura_id']));
     if (!found) throw new ExpectedError(`response ${row['captura_id']} is not in the bronze index`, 1);
@@ -89,7 +91,8 @@ export const replayCommand = (
   withDeps(context, async (deps) => {
     const pipeline = pipelineNamed(deps.catalogue, name);
     const before = await countQuarantine(deps, pipeline);
-    // Silver is a function of bronze: made anew by the mended contract, every row that fits now is there once.
+    // Rebuild silver from bronze with the corrected contract, so that every row that is now valid appears
+    // once.
     const result = await runPipeline(deps, pipeline, { rebuild: true, windows: [], signal: context.signal });
     const after = await countQuarantine(deps, pipeline);
     const replayed = Math.max(0, before - after);

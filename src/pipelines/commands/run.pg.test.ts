@@ -9,7 +9,7 @@ import { type TestDatabase, testDatabase } from '../../../test/services/postgres
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { register } from '../cli.ts';
 
-// A user's own file, begun with `pipeline new`, on an API of the test: every command over its life.
+// Exercises every command on a user's pipeline file, created with `pipeline new`, against a local test API.
 
 let database: TestDatabase;
 let home: string;
@@ -55,7 +55,7 @@ const json = async <T>(...args: string[]): Promise<T> =>
 
 const file = async (): Promise<string> => join(folder(), (await readdir(folder()))[0] ?? '');
 
-/** Changes the user's file; modules are cached by address, so it gets a new name. */
+/** Counts edits of the user's file. Modules are cached by path, so each edit gives the file a new name. */
 let version = 0;
 const edit = async (from: string, to: string): Promise<void> => {
   const path = await file();
@@ -104,11 +104,11 @@ describe('lastro pipeline', () => {
       body: string;
     };
     expect(shown.body).toContain('5.1234567');
-    // Compaction has put its row into another file.
+    // Simulate compaction moving the bronze row to another file.
     await database.pool.query(`UPDATE pipeline_captures SET file = 'file:///gone' WHERE file IS NOT NULL`);
     expect((await call('quarantine', 'rates', '--show', bad?.['id'] ?? '')).stdout).toContain('5.1234567');
 
-    // A wider scale is another column for Iceberg: a new name, as the message says.
+    // Iceberg cannot widen a decimal's scale, so the fix needs a new column, as the error message advises.
     await edit(
       "taxa: { type: 'decimal(18,6)', from: 'rate', required: true }",
       "taxa: { type: 'decimal(18,6)' },\n        taxa_exata: { type: 'decimal(20,8)', from: 'rate', required: true }",
@@ -190,7 +190,7 @@ describe('lastro pipeline', () => {
     expect(stdout).toContain('0 holes');
     expect(stderr).toContain('types.ts was skipped');
     rates = { ...rates, '2024-02-01': '5.00' };
-    // SQL that can't be read is the fault of its own pipeline alone.
+    // Unparsable SQL fails only its own pipeline.
     expect(
       await json<RunResult>('backfill', 'rates', '--from', '2024-02-01', '--to', '2024-02-02'),
     ).toMatchObject({
@@ -200,7 +200,7 @@ describe('lastro pipeline', () => {
     await expect(call('run', 'nothing')).rejects.toThrow('expected the default export');
     await expect(call('status', '--check')).rejects.toThrow('nothing.ts');
 
-    // A file that was mended is taken, also by a process that saw it broken.
+    // A fixed file is loaded even by a process that saw it broken.
     const mended = broken['sql.ts']
       .replace('SELEKT', 'SELECT')
       .replaceAll("name: 'sql'", "name: 'nothing'")

@@ -16,7 +16,7 @@ import { type PipelineRun, runPipeline, type WindowOutcome } from '../run.ts';
 import { assistTyping } from '../transform/1-type/shared-typing.ts';
 import { withSession } from '../transform/session.ts';
 
-/** Runs `work` with what the commands of pipelines need. */
+/** Runs `work` with the dependencies of the pipeline commands, and closes them afterwards. */
 export const withDeps = <Result>(
   context: CliContext,
   work: (deps: CommandDeps) => Promise<Result>,
@@ -97,7 +97,7 @@ export const runCommand = (context: CliContext, names: string[], options: RunCom
       try {
         return await runPipeline(deps, pipeline, { ...options, cadence, layer, signal: context.signal });
       } catch (error) {
-        // One that is held or broken must not keep the others from running.
+        // A locked or broken pipeline must not stop the others.
         const known = expectedError(error);
         if (context.signal.aborted || error instanceof RunCancelledError) throw error;
         if (pipelines.length === 1 && !known) throw error;
@@ -110,7 +110,7 @@ export const runCommand = (context: CliContext, names: string[], options: RunCom
     }
     await writeOutput(context, options.json, results, results.map(showRun).join('\n'));
     requireDone(results);
-    // All were meant: a file that was skipped is work that was not done.
+    // With `--all`, a skipped pipeline file counts as a failure.
     if (options.all && deps.catalogue.broken.length > 0) process.exitCode = 1;
   });
 
@@ -176,7 +176,10 @@ export const statusCommand = (
 
 const staleShown = 20;
 
-/** Tables with a target: those that are stale by their parts, the others in a line. */
+/**
+ * Formats the freshness of tables (a line per stale group, one for all others) and the WAL that the source
+ * retains.
+ */
 const showTables = ({ tables, hold, holdError }: PipelineStatus): string[] => {
   const stale = tables.filter((each) => each.stale);
   const fresh = tables.length - stale.length;

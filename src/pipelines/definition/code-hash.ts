@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import type { Gold, Pipeline } from './declaration.ts';
 
-/** A value as JSON that changes when its meaning does: functions by their text, zod types by their JSON Schema. */
+/** Converts a value to hashable JSON: functions become their source text, and zod types their JSON Schema. */
 const plain = (value: unknown): unknown => {
   if (typeof value === 'function') return `function ${value.toString()}`;
   if (value instanceof z.ZodType) return z.toJSONSchema(value, { unrepresentable: 'any' });
@@ -24,8 +24,8 @@ const hash = (value: unknown): string =>
     .slice(0, 24);
 
 /**
- * The code hash of a pipeline's silver: what makes rows of answers. Where they come from, how often, budgets and
- * expectations have no part in it: changing them rebuilds nothing.
+ * Hashes the parts of a pipeline that turn responses into silver rows. The source's address, schedule,
+ * budgets and expectations are excluded, so changing them triggers no rebuild.
  */
 export const silverHash = ({ silver, source, checks, zone }: Pipeline): string => {
   const { budget: _budget, expects: _expects, partition: _partition, ...model } = silver;
@@ -33,7 +33,9 @@ export const silverHash = ({ silver, source, checks, zone }: Pipeline): string =
   return hash({ model, records: source.records ?? null, quarantining, zone });
 };
 
-/** The hash of what makes a model's rows. Of the dialects, only Trino's can change them. */
+/**
+ * Hashes the parts of a gold model that determine its rows. Among the dialects, only `trino` can affect them.
+ */
 export const goldQueryHash = ({ sql, key, incremental, dialect }: Gold): string =>
   hash({ sql, key, incremental: incremental ?? null, dialect: dialect === 'trino' ? dialect : undefined });
 

@@ -1,9 +1,12 @@
 import { CronExpressionParser } from 'cron-parser';
 
-/** When windows are taken where nothing else is said: a day's an hour or two after its end, minutes five at once. */
+/**
+ * Default schedules: every five minutes for minute windows, hourly for hour windows, and 02:00 for day
+ * windows.
+ */
 export const defaultCrons = { minute: '*/5 * * * *', hour: '0 * * * *', day: '0 2 * * *' } as const;
 
-/** Whether it has five fields (minute, hour, day, month, day of the week) that mean something. */
+/** Whether the text is a valid cron expression with five fields (minute, hour, day, month, day of week). */
 export const isCron = (text: string): boolean => {
   try {
     return text.trim().split(/\s+/).length === 5 && CronExpressionParser.parse(text) !== undefined;
@@ -12,7 +15,7 @@ export const isCron = (text: string): boolean => {
   }
 };
 
-/** The newest time that an expression names, by a zone's clocks, which is not after `now`. */
+/** Returns the latest time at or before `now` that matches a cron expression in the given time zone. */
 export const lastTime = (cron: string, zone: string | undefined, now: Date): Date =>
   CronExpressionParser.parse(cron, { currentDate: new Date(now.getTime() + 1), tz: zone ?? 'UTC' })
     .prev()

@@ -114,7 +114,7 @@ it('reads a large file in pages, which another process can continue unless the f
   await expect(one.read({ ...request, next: first.next })).rejects.toThrow('changed while it was read');
 });
 
-/** The values of a file as silver holds them in these columns, row by row. */
+/** Loads a file with these silver columns, and returns the stored values row by row. */
 const typed = async (
   text: string | Uint8Array,
   silver: Pick<Silver, 'columns' | 'rules' | 'deletes'>,

@@ -30,10 +30,10 @@ export type CsvFileOptions = Pick<
   readonly optional?: boolean;
 };
 
-/** Characters of JSON in one page. */
+/** Approximate page size, in characters of JSON. */
 const pageLength = 2 * 1024 * 1024;
 
-/** A reading in progress. It can be opened again at any page, but that means reading the rows before it again. */
+/** A file read in progress. It can be reopened at any page, at the cost of rereading the earlier rows. */
 type Reading = { readonly next: string; readonly records: AsyncGenerator<string[]> };
 
 const versionOf = async (path: string): Promise<string> => {
@@ -100,9 +100,9 @@ const sourceOf = (options: CsvFileOptions, silver: Silver | undefined): CustomSo
 };
 
 /**
- * A table kept as a CSV or XLSX file, read whole each time, so for `windows: { full: true }`. It is read as
- * `lastro load` reads files, in pages, and again whenever it changes. Titles match the silver columns whatever their
- * case and accents. Without `silver.rules`, values are text in the form that their column declares. An empty,
+ * A source that reads a whole CSV or XLSX file, for `windows: { full: true }`. It parses like `lastro load`,
+ * in pages, and rereads the file whenever it changes. Headers match silver columns regardless of case and
+ * accents. Without `silver.rules`, values are text in the format that their column declares. An empty,
  * unquoted cell is null.
  * @throws FileError naming the variable, the file and the line
  */

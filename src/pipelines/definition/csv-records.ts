@@ -14,15 +14,18 @@ import { silverRule } from './column-rules.ts';
 import { type Declared, matchTitles, type Where } from './csv-titles.ts';
 import type { Silver, SilverColumn } from './declaration.ts';
 
-/** A column of the file: the field that it becomes in a record, and a cell as JSON. */
+/** A column of the file: its field name in the record, and a function that writes a cell as JSON. */
 export type RecordColumn = {
   readonly field: string;
   readonly write: (cell: Cell | undefined) => string;
-  /** Silver would store a failed formula, such as `#REF!`, as text. */
+  /** Whether to reject failed formulas, such as `#REF!`, which silver would store as text. */
   readonly refusesErrors: boolean;
 };
 
-/** The type by which a column's convention is detected. Silver reads epochs, and without the common rules instants, by itself. */
+/**
+ * Returns the type used to detect a column's format. Epochs, and `timestamptz` without the common rules, stay
+ * text for silver to parse.
+ */
 const readerType = (declared: Declared | undefined, isCommon: boolean): ColumnType =>
   declared && !declared.format?.startsWith('epoch') && (isCommon || declared.type !== 'timestamptz')
     ? (declared.type.replace(' ', '') as ColumnType)
@@ -48,15 +51,17 @@ const hasDefaultPoint = (column: Declared | undefined, { counts, marks }: Profil
 };
 
 /**
- * Silver would read some texts that do not fit in the file's notation in its own: 12.500, too large for its column, as
- * 12.5. Returns the number that such a text means, which silver rejects.
+ * Returns the number that a text means in the file's notation. Silver could otherwise misread a value that
+ * does not fit: 12.500 (12500, too large for its column) as 12.5. Given the intended number, silver rejects
+ * it.
  */
 const meantNumber = ({ decimal }: Column, text: string): string | undefined =>
   decimal && readNumber(text)?.[decimal];
 
 /**
- * Under the common rules silver types a cell as it was written. Only what was detected, and silver therefore does not
- * know, is resolved here: a convention into a JSON number or ISO 8601, and the leading zeros of a document.
+ * Creates a cell writer for the common rules, under which silver parses cells as written. It converts only
+ * what was detected here and is unknown to silver: number and date formats (to JSON numbers and ISO 8601),
+ * and the leading zeros of a CPF or CNPJ.
  */
 const commonWriter = (column: Column, rule: ColumnRule): RecordColumn['write'] => {
   const isNumeric = isNumericType(column.type);
@@ -81,7 +86,7 @@ const commonWriter = (column: Column, rule: ColumnRule): RecordColumn['write'] =
 
 const jsonNumber = /^-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?$/;
 
-/** An ISO date or time in a column's `format`. */
+/** Rewrites an ISO date or time in a column's `format`. */
 const inFormat = (iso: string, format: string): string => {
   const [yyyy, MM, dd, HH = '00', mm = '00', ss = '00'] = iso.split(/\D/);
   const parts: Record<string, string | undefined> = { yyyy, MM, dd, HH, mm, ss };
@@ -123,7 +128,10 @@ const notationWriter = (column: Column, declared: Declared | undefined): RecordC
 const isSharedAsWritten = ([first, ...others]: readonly Declared[], isCommon: boolean): boolean =>
   others.some(({ type }) => type !== first?.type) && (isCommon || first?.type === 'string');
 
-/** @throws FileError if a column would take the thousands separator for a decimal point */
+/**
+ * Creates the writer for a cell that several silver columns read. @throws FileError if one would mistake the
+ * thousands separator for a decimal point
+ */
 const sharedWriter = (column: Column, readers: readonly Declared[], where: Where): RecordColumn['write'] => {
   const undeclared = readers.find(({ type, decimal }) => isNumericType(type) && decimal === undefined);
   if (undeclared && column.decimal === ',')
@@ -147,7 +155,7 @@ const profilesOf = async ({ header, batches }: Table, signal?: AbortSignal): Pro
   grow();
   for await (const batch of batches) {
     signal?.throwIfAborted();
-    // Lines of JSON name new columns as they go.
+    // JSON lines files can introduce new columns at any row.
     grow();
     for (const { cells, line, problem } of batch)
       if (!problem) for (const [at, profile] of profiles.entries()) addValue(profile, cells[at], line);
@@ -155,7 +163,10 @@ const profilesOf = async ({ header, batches }: Table, signal?: AbortSignal): Pro
   return profiles;
 };
 
-/** Matches the file's titles to silver's fields and decides each column's convention, in one pass. @throws FileError */
+/**
+ * Matches the file's headers to silver's fields and detects each column's format, in one pass. @throws
+ * FileError
+ */
 export const readColumns = async (
   file: Source,
   { delimiter, ...options }: TypedOptions & { readonly delimiter?: string },

@@ -3,7 +3,8 @@ import { checkPrimitive, dialects, personalSchema, readersSchema } from '../../l
 import { commonLeniencies } from '../../platform/columns/rule.ts';
 import { isCron } from './cron.ts';
 
-// Types are erased before a pipeline file runs: this is what refuses a wrong option, and one that is spelled wrongly.
+// Types are erased before a pipeline file runs, so these schemas reject invalid and misspelled options at
+// runtime.
 
 const whole = (least: number) => z.int().min(least).optional();
 const fn = z.custom<() => never>((value) => typeof value === 'function', 'expected a function');
@@ -215,7 +216,7 @@ const gold = z.strictObject({
   declassify: z.string().trim().min(1).optional(),
 });
 
-/** The shape of a declaration, with nothing beside it. What its parts have to do with each other is for `definePipeline`. */
+/** Strict schema of a declaration. `definePipeline` checks the relations between its parts. */
 const declarationSchema = z.strictObject({
   name: z.string().regex(/^[a-z][a-z0-9_]{0,60}$/, 'expected lower-case letters, digits and _'),
   about: text,
@@ -266,13 +267,13 @@ const declarationSchema = z.strictObject({
     })
     .optional(),
   costPerCall: z.number().min(0).optional(),
-  /** Of a declaration that is made from another one. */
+  /** Present if the declaration was derived from an already validated pipeline. */
   checked: z.literal(true).optional(),
 });
 
 type Issue = z.core.$ZodIssue;
 
-/** Of a choice between shapes, what is wrong with the one that came closest. */
+/** Formats a zod issue. For a union, it reports the errors of the closest alternative. */
 const plain = (issue: Issue, above: readonly PropertyKey[] = []): string[] => {
   const path = [...above, ...issue.path];
   if (issue.code === 'invalid_union' && issue.errors.length > 0) {

@@ -15,7 +15,7 @@ import { httpFaults, requestSlices } from './http-faults.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
 
-/** What parts of a declaration have to do with each other. */
+/** Returns the validation errors in the relations between a declaration's parts. */
 const faultsOf = (declaration: PipelineDeclaration): string[] => {
   const { source, silver, windows, gold = [] } = declaration;
   const slices = requestSlices(declaration);
@@ -108,15 +108,15 @@ const freshnessFaults = ({ name, freshness, gold = [], silver }: PipelineDeclara
 };
 
 /**
- * Checks a declaration. The default export of a pipeline's file is what this gives.
- * @throws ExpectedError naming everything that is wrong with it
+ * Validates a declaration. A pipeline file exports the result as its default.
+ * @throws ExpectedError listing all validation errors
  */
 export const definePipeline = (declaration: PipelineDeclaration): Pipeline => {
   const faults = shapeErrors(declaration);
   try {
     faults.push(...faultsOf(declaration));
   } catch (error) {
-    // Parts that are missing, or are something else, are among the faults already.
+    // Missing or malformed parts can make this check throw, but they are already reported as shape errors.
     if (faults.length === 0) throw error;
   }
   if (faults.length > 0) {
@@ -135,7 +135,10 @@ export const definePipeline = (declaration: PipelineDeclaration): Pipeline => {
 /** A header's value from the environment: `secret('BCB_TOKEN', 'Bearer ')`. */
 export const secret = (name: string, prefix?: string): Secret => ({ secret: name, prefix });
 
-/** What a pipeline file outside of this tree is given, as it can't import from it: `export default (kit) => kit.definePipeline({…})`. */
+/**
+ * Helpers passed to a pipeline file that cannot import from Lastro: `export default (kit) =>
+ * kit.definePipeline({…})`.
+ */
 export const pipelineKit = {
   definePipeline,
   secret,

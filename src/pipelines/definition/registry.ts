@@ -11,9 +11,9 @@ export type Catalogue = { readonly listed: readonly Listed[]; readonly broken: r
 const builtIn = join(import.meta.dirname, '../sources');
 
 /**
- * Every declared pipeline: those of `sources/`, and those of the user's folder. A file's default export is a pipeline,
- * or a function that gives one from the kit (a file elsewhere can't import from this tree). What can't be loaded, is no
- * pipeline, or has the name of an earlier one, is among the broken ones.
+ * Loads the built-in pipelines of `sources/` and those in the user's folder. A file's default export is a
+ * pipeline, or a function that builds one from the kit. Files that fail to load, export no pipeline or reuse
+ * a name are returned as `broken`.
  */
 export const loadPipelines = async (folder: string | undefined): Promise<Catalogue> => {
   const found = await load(builtIn, false);
@@ -49,7 +49,7 @@ const load = (folder: string, own: boolean): Promise<(Listed | BrokenFile)[]> =>
 const isPipeline = (value: unknown): value is Pipeline =>
   typeof value === 'object' && value !== null && 'checked' in value && value.checked === true;
 
-/** @throws ExpectedError there is none of this name; of a file that is broken, what is wrong with it */
+/** Finds a pipeline by name. @throws ExpectedError if there is none, with the file's error if it is broken */
 export const pipelineNamed = ({ listed, broken }: Catalogue, name: string): Pipeline => {
   const found = listed.find(({ pipeline }) => pipeline.name === name);
   if (found) return found.pipeline;

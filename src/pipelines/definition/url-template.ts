@@ -1,15 +1,15 @@
 import { wallClock } from '../../shared/zones.ts';
 import type { Slice } from './declaration.ts';
 
-/** What the placeholders of a request stand for. The range is `[from, to)`. */
+/** Values for the placeholders of a request. The range is `[from, to)`. */
 export type TemplateValues = {
   readonly from: Date;
   readonly to: Date;
-  /** Beginning of its last day or hour. */
+  /** Start of the range's last day or hour. */
   readonly last: Date;
   /** For an incremental source: the time from which changes are requested. */
   readonly since?: Date | undefined;
-  /** Whose dates and times are written. Default UTC. */
+  /** Time zone in which dates and times are formatted. Default UTC. */
   readonly zone?: string | undefined;
   readonly slice: Slice;
   readonly page?: number;
@@ -27,7 +27,7 @@ export const hasPlaceholder = (
   ...names: string[]
 ): boolean => [...`${path} ${body}`.matchAll(placeholder)].some(([, name = '']) => names.includes(name));
 
-/** What is wrong with a template; nothing when it is good. */
+/** Returns the validation errors of a template, or an empty list. */
 export const checkTemplate = (template: string, slices: readonly Slice[]): string[] =>
   [...template.matchAll(placeholder)].flatMap(([whole, name = '', member]) => {
     if (!known.includes(name))
@@ -40,8 +40,8 @@ export const checkTemplate = (template: string, slices: readonly Slice[]): strin
   });
 
 /**
- * An instant by a format of `yyyy MM dd HH mm ss` or `date`, as the clocks of a zone have it; or, whatever the zone, as
- * `iso` (UTC), `epoch` (seconds), `epoch_ms`.
+ * Formats an instant. `date` and patterns of `yyyy MM dd HH mm ss` use the given time zone; `iso` (UTC),
+ * `epoch` (seconds) and `epoch_ms` ignore it.
  */
 export const formatInstant = (instant: Date, format = 'iso', zone?: string): string => {
   if (format === 'iso') return instant.toISOString().replace('.000Z', 'Z');
@@ -60,7 +60,7 @@ export const formatInstant = (instant: Date, format = 'iso', zone?: string): str
   return format.replaceAll(/yyyy|MM|dd|HH|mm|ss/g, (part) => parts[part] ?? part);
 };
 
-/** For bodies: a cursor comes from the API, and must not be able to add to what we ask. */
+/** Escapes a value for a JSON request body, so that a cursor from the API cannot inject fields. */
 export const insideJsonString = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 /** Fills a template. `encode` is applied to every value: percent-encoding for addresses, JSON's escapes for bodies. */

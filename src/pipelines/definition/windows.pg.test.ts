@@ -26,7 +26,7 @@ let fixture: PipelineFixture;
 let down = false;
 const calls: string[] = [];
 
-/** One row a day, its value the day itself. */
+/** A test API that returns one row every six hours, whose value is the day of the month. */
 const api: TestApi = ({ url }) => {
   calls.push(url);
   if (down) return rawResponse('down', 500, 'text/plain');
@@ -65,7 +65,7 @@ const make = (name: string, windows: readonly Cadence[] = [daily]): Pipeline =>
 
 const daily: Cadence = { every: 'day', from: '2024-01-01', catchUpSpan: 2 };
 
-/** With the sum of each day as gold. */
+/** Adds a gold table with the sum for each day. */
 const withGold = (pipeline: Pipeline, incremental = true): Pipeline =>
   definePipeline({
     ...pipeline,
@@ -127,7 +127,7 @@ describe('windows', () => {
     expect(await findHoles(database.pool, { pipeline: 'holes' })).toEqual([]);
     expect(await fixture.rows('silver.holes', 'count(*) AS n')).toEqual([{ n: '8' }]);
 
-    // Someone's row of the ledger is lost: the gap is seen and taken by the next run.
+    // If a ledger row is lost, the next run detects the gap and loads it.
     await database.pool.query(`DELETE FROM interval_history WHERE interval_id = $1`, [hole?.id]);
     await database.pool.query(`DELETE FROM intervals WHERE id = $1`, [hole?.id]);
     fixture.setClock('2024-01-03T03:00:00Z');
@@ -298,7 +298,7 @@ describe('schedules', () => {
       lastTime(cron, 'America/Sao_Paulo', new Date(now)).toISOString();
     expect(at('0 2 * * *', '2024-01-03T04:59:59Z')).toBe('2024-01-02T05:00:00.000Z');
     expect(at('0 2 * * *', '2024-01-03T05:00:00Z')).toBe('2024-01-03T05:00:00.000Z');
-    // A Sunday: Friday's counts.
+    // On a Sunday, the last scheduled time is Friday's.
     expect(at('30 6 * * 1-5', '2024-01-07T12:00:00Z')).toBe('2024-01-05T09:30:00.000Z');
   });
 });
@@ -306,7 +306,7 @@ describe('schedules', () => {
 it('of days in a zone miss none of its hours', async () => {
   const pipeline = definePipeline({ ...make('fuso'), zone: 'America/Sao_Paulo' });
   calls.length = 0;
-  // 23:00 of the second in São Paulo: it has not passed.
+  // It is 23:00 on January 2 in São Paulo, so that day is not due yet.
   fixture.setClock('2024-01-03T02:00:00Z');
   await fixture.run(pipeline);
   fixture.setClock('2024-01-03T05:00:00Z');
@@ -321,7 +321,7 @@ it('a rollback finds the windows of its runs, however many there were before', a
   const pipeline = make('antiga');
   fixture.setClock('2024-01-02T02:00:00Z');
   const [window] = (await fixture.run(pipeline)).windows;
-  // More than are read at once.
+  // Insert more ledger intervals than fit in one page.
   await database.pool.query(
     `INSERT INTO intervals (pipeline, source, window_from, window_to, state, max_attempts, finished_at)
      SELECT 'antiga', 'daily', at, at + interval '1 minute', 'done', 5, now()

@@ -6,11 +6,11 @@ import type { Cadence, Pipeline, Slice } from './declaration.ts';
 export const hourMs = 3_600_000;
 export const dayMs = 24 * hourMs;
 
-/** The minutes and hours, or the calendar days of a zone, that windows are made of. */
+/** Date arithmetic in the unit of a cadence: minutes, hours, or calendar days in a time zone. */
 export type Steps = {
-  /** Beginning of the step that an instant is in. */
+  /** Returns the start of the step that contains the instant. */
   readonly floor: (at: Date) => Date;
-  /** Beginning of the step so many later. */
+  /** Returns the start of the step that is `count` steps later. */
   readonly add: (at: Date, count: number) => Date;
 };
 
@@ -30,14 +30,14 @@ const days = (zone: string | undefined): Steps => {
 export const stepsOf = ({ zone }: Pick<Pipeline, 'zone'>, { every }: Pick<Cadence, 'every'>): Steps =>
   every === 'day' ? days(zone) : evenSteps[every];
 
-/** What the ledger calls a cadence. */
+/** The names of the cadences in the ledger. */
 export const cadenceNames = ['minutely', 'hourly', 'daily', 'full'] as const;
 export type CadenceName = (typeof cadenceNames)[number];
 
 const cadenceName = ({ every }: Pick<Cadence, 'every'>): CadenceName =>
   (({ minute: 'minutely', hour: 'hourly', day: 'daily' }) as const)[every];
 
-/** The cadences of a pipeline by the names that the ledger knows them by, with the times at which workers take them. */
+/** Returns a pipeline's cadences with their ledger names and cron schedules. */
 export const cadencesOf = ({
   windows,
 }: Pipeline): { name: CadenceName; every: Cadence['every']; cron: string }[] =>
@@ -50,11 +50,14 @@ export const cadencesOf = ({
 export const cadenceNamed = (pipeline: Pipeline, name: CadenceName): Cadence | undefined =>
   'full' in pipeline.windows ? undefined : pipeline.windows.find((cadence) => cadenceName(cadence) === name);
 
-/** The range in which a cadence's windows are due at an instant: from its first one to the last that has passed. */
+/**
+ * Returns the range of a cadence's due windows at `now`: from the first window to the last one that has
+ * ended.
+ */
 export const dueRange = (pipeline: Pipeline, cadence: Cadence, now: Date): Window | undefined => {
   const steps = stepsOf(pipeline, cadence);
   const from = startOf(cadence.from, pipeline.zone);
-  // Lag 1 is D-1: today's window has not passed before tomorrow.
+  // Lag 1 is D-1: today's window is not due until tomorrow.
   const to = steps.add(now, -Math.max(0, (cadence.lag ?? 1) - 1));
   return from < to ? { from, to } : undefined;
 };
@@ -65,7 +68,7 @@ export const snapshotWindow = (steps: Steps, now: Date): Window => ({
   to: steps.add(now, 1),
 });
 
-/** Cuts a range into windows of at most `span` steps, each of which ends where a step does. */
+/** Splits a range into windows of at most `span` steps, aligned to step boundaries. */
 export const cutRange = ({ from, to }: Window, steps: Steps, span: number): Window[] => {
   const windows: Window[] = [];
   for (let at = from; at < to; ) {
@@ -91,24 +94,24 @@ export const gapsIn = (range: Window, covered: readonly Window[]): Window[] => {
   return gaps;
 };
 
-/** A window as texts. */
+/** Formats a window's bounds as ISO 8601. */
 export const isoWindow = ({ from, to }: Window): { from: string; to: string } => ({
   from: from.toISOString(),
   to: to.toISOString(),
 });
 
-/** One request of a window, but for its pages. */
+/** One request of a window, before pagination. */
 export type RangeRequest = { readonly slice: Slice; readonly from: Date; readonly to: Date };
 
 /**
- * What has to be asked for a window: every slice, over the window and what its lookback takes in again, in ranges of
- * at most the request's span.
+ * Returns the requests for a window: one per slice and range. The ranges cover the window and its lookback,
+ * and are at most `requestSpan` long.
  */
 export const requestsOf = (pipeline: Pipeline, name: CadenceName, window: Window): RangeRequest[] => {
   const slices = pipeline.slices && pipeline.slices.length > 0 ? pipeline.slices : [{}];
   const cadence = cadenceNamed(pipeline, name);
   const { source } = pipeline;
-  // A stream's events are read by their window, and an incremental source from its cursor: one request is all.
+  // A stream is read by window and an incremental source from its cursor, so one request per slice is enough.
   if (!cadence || source.kind === 'stream' || (source.kind === 'http' && source.incremental))
     return slices.map((slice) => ({ slice, ...window }));
   const steps = stepsOf(pipeline, cadence);

@@ -15,7 +15,7 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { CadenceName, RangeRequest } from '../definition/windows.ts';
 import { type Capture, sha256 } from './page-reader.ts';
 
-/** Columns of a bronze table, in order: one row for every answer, as it came. */
+/** Columns of a bronze table, in order. Each row is one raw response. */
 const bronzeColumns: TableDefinition['columns'] = [
   {
     name: 'captura_id',
@@ -64,7 +64,7 @@ const ensureBronze = async (lake: Lake, pipeline: string): Promise<Table> => {
     (await createTable(lake, name, {
       columns: bronzeColumns,
       partitionBy: [{ column: 'obtido_em', transform: 'day' }],
-      // Not joined by themselves: DuckDB would hold a hundred thousand answers at once, however large they are.
+      // No automatic compaction: DuckDB would load 100,000 responses at once, regardless of their size.
       properties: { 'write.target-file-size-bytes': String(512 * 1024 * 1024) },
     }))
   );
@@ -91,7 +91,7 @@ const micros = (at: Date): bigint => BigInt(at.getTime()) * 1000n;
 
 const dayOf = (at: Date): number => Math.floor(at.getTime() / 86_400_000);
 
-/** In the order of `bronzeColumns`. */
+/** Converts a capture to a row, in the order of `bronzeColumns`. */
 const toRow = (
   { setId, cadence, from, to }: SetFacts,
   { captureId, range, capture }: PositionedCapture,
@@ -137,8 +137,8 @@ export const writeBronze = async (
 };
 
 /**
- * For each request that was answered before with the same body: the capture whose bronze row has it. The body need
- * not be kept twice, and silver need not be asked whether it changes anything.
+ * Finds the captures whose body equals the previous response to the same request, and maps each to the
+ * capture that stores that body. Such a body is not stored twice, and silver can skip it.
  */
 export const findSame = async (
   db: Db,
@@ -205,7 +205,7 @@ export const indexCaptures = async (
   );
 };
 
-/** The bodies of the captures that lie in one bronze file, by the capture's id. */
+/** Reads the bodies of captures from one bronze file, keyed by capture id. */
 export const readBodies = async (
   { session, files }: { session: DuckSession; files: FileCache },
   location: string,
@@ -225,7 +225,7 @@ export const readBodies = async (
   );
 };
 
-/** What bronze says of one capture, for people: everything but the body. */
+/** Returns a capture's bronze row without its body, for display. */
 export const showCapture = async (
   { session, files }: { session: DuckSession; files: FileCache },
   location: string,

@@ -4,7 +4,10 @@ import type { Slice } from '../definition/declaration.ts';
 import type { CadenceName } from '../definition/windows.ts';
 import { firstPage, type PageState } from './pagination.ts';
 
-/** Which of the set's requests is next, and where in its pages. `plan` is the hash of the list of requests. */
+/**
+ * The position of a capture set: its next request, and the page within it. `plan` is the hash of the list of
+ * requests.
+ */
 export type Progress = PageState & {
   readonly request: number;
   readonly plan: string;
@@ -12,13 +15,13 @@ export type Progress = PageState & {
   readonly children?: { readonly slices: readonly Slice[]; readonly parent: PageState | null } | undefined;
   /** For an incremental source: the latest change that the set has seen, in milliseconds since 1970. */
   readonly latest?: number | undefined;
-  /** For a full list: why it is not known to be complete. It then removes no rows. */
+  /** For a full list: the reason why it may be incomplete. If set, the list removes no rows. */
   readonly partial?: string | undefined;
 };
 
 export const initialProgress = (plan: string): Progress => ({ ...firstPage, request: 0, plan });
 
-/** One complete reading of a window, or one that is under way. */
+/** A capture set: one extraction of a window, complete or in progress. */
 export type CaptureSet = Window & {
   readonly setId: string;
   readonly source: CadenceName;
@@ -34,7 +37,7 @@ const selectSets = `SELECT set_id AS "setId", source, window_from AS "from", win
 /** The pipeline, cadence and window that a capture set belongs to. */
 export type SetKey = Window & { readonly pipeline: string; readonly source: CadenceName };
 
-/** The reading of a window that is under way, or undefined. */
+/** Returns the window's capture set that is in progress, or undefined. */
 export const findOpenSet = async (db: Db, place: SetKey): Promise<CaptureSet | undefined> => {
   const { rows } = await db.query<CaptureSet>(
     `${selectSets} WHERE pipeline = $1 AND source = $2 AND window_from = $3 AND window_to = $4 AND state = 'open'`,
@@ -63,7 +66,10 @@ export const abandonSets = async (tx: Tx, sets: readonly CaptureSet[]): Promise<
   );
 };
 
-/** Records a set's progress, in the transaction that commits its bronze rows. `completedAt`: it has all its pages. */
+/**
+ * Records a set's progress, in the transaction that commits its bronze rows. A non-null `completedAt` marks
+ * it complete.
+ */
 export const advanceSet = async (
   tx: Tx,
   setId: string,
@@ -90,7 +96,7 @@ const setsIn = async (db: Db, pipeline: string, states: string): Promise<Capture
     )
   ).rows;
 
-/** Sets that silver has yet to take, oldest first. */
+/** Returns the complete sets that are not yet merged into silver, oldest first. */
 export const waitingSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
   setsIn(db, pipeline, `'complete'`);
 
@@ -106,8 +112,8 @@ export const mergeSets = async (tx: Tx, sets: readonly CaptureSet[], runId: stri
 };
 
 /**
- * By request of the last merged set: the number of records on its first page, if more pages followed. A first page of
- * that size is a full one.
+ * Returns the page size of each request of the last merged set: the number of records on its first page, if
+ * more pages followed. A first page of that size is therefore full.
  */
 export const knownPageSizes = async (db: Db, pipeline: string): Promise<Map<number, number>> => {
   const { rows } = await db.query<{ request: number; size: number }>(
@@ -120,7 +126,7 @@ export const knownPageSizes = async (db: Db, pipeline: string): Promise<Map<numb
   return new Map(rows.map(({ request, size }) => [request, size]));
 };
 
-/** A capture as the index knows it. */
+/** A capture's entry in the `pipeline_captures` index. */
 export type IndexedCapture = {
   readonly captureId: string;
   readonly setId: string;
@@ -143,7 +149,7 @@ const selectCaptures = `SELECT c.capture_id AS "captureId", c.set_id AS "setId",
   FROM pipeline_captures c LEFT JOIN LATERAL (
     SELECT file FROM pipeline_captures WHERE capture_id = c.same_as AND file IS NOT NULL LIMIT 1) b ON true`;
 
-/** The answers of the sets that were taken, in the order in which they were fetched. */
+/** Returns the accepted responses of these sets, in fetch order. */
 export const capturesOf = async (
   db: Db,
   sets: readonly Pick<CaptureSet, 'setId'>[],

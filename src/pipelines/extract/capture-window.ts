@@ -38,11 +38,13 @@ import { baseOf, type Capture, openPageReader, type ReaderDeps, sha256 } from '.
 import { afterPause, PaginationLostError } from './pagination.ts';
 import { keyPathsOf, type RepeatedKeys, type StoredPage, watchRepeatedKeys } from './repeated-keys.ts';
 
-/** Bodies of one bronze file and its commit: so much is fetched again after a SIGKILL, and held in memory. */
+/**
+ * Bytes of response bodies per bronze commit. It bounds memory use, and the data refetched after a SIGKILL.
+ */
 export const flushBytes = 8 * 1024 * 1024;
 const flushPages = 500;
 
-/** A reading that was begun longer ago is not gone on with: its cursors and offsets mean something else by now. */
+/** A capture set older than this is not resumed, because its cursors and offsets may be outdated. */
 const resumeMs = 6 * 3_600_000;
 
 export type CaptureDeps = ReaderDeps & {
@@ -60,17 +62,20 @@ export type CaptureRequest = {
   readonly window: Window;
   readonly fence: Fence;
   readonly runId: string;
-  /** Of the last done window, for sources that go on from it. */
+  /** Watermark of the last completed window, for incremental sources. */
   readonly watermark: string | null;
   /** The window is not the next one in order: it is repeated, retried, or fills a gap. */
   readonly isBackfill?: boolean;
   readonly signal: AbortSignal;
 };
 
-/** What a reading took. `resumed`: it went on where an earlier run had stopped. */
+/** Totals of an extraction. `resumed` is true if it continued an earlier run's capture set. */
 export type Captured = { readonly calls: number; readonly bytes: number; readonly resumed: boolean };
 
-/** A position holds only in the list that gave it, so the hash covers all that selects the list and cuts it into pages. */
+/**
+ * Hashes everything that selects the list and its pagination, since a stored position is valid only for the
+ * same list.
+ */
 const planHash = (
   source: HttpSource | CustomSource,
   requests: readonly RangeRequest[],
@@ -92,7 +97,7 @@ const resumedProgress = ({ children, ...progress }: Progress): Progress => ({
   children: children && { ...children, parent: children.parent && afterPause(children.parent) },
 });
 
-/** Goes on with the window's reading, or begins one. */
+/** Resumes the window's open capture set, or starts a new one. */
 const openReading = async (
   deps: CaptureDeps,
   { pipeline, cadence, window }: CaptureRequest,
@@ -112,13 +117,14 @@ const openReading = async (
   });
 };
 
-/** Readings of a window that may begin anew because rows moved under them. */
+/** Max attempts to read a window when rows keep moving during pagination. */
 const maxReadings = 3;
 
 /**
- * Fetches every page of a window into bronze. Pages are committed in batches, each with how far the reading has come;
- * a page that fails for good commits the pages before it, and the next call goes on with the one that failed.
- * @throws PipelineError @throws FenceLostError
+ * Fetches every page of a window into bronze. Pages are committed in batches, together with the progress. If
+ * a page fails permanently, the earlier pages are committed and the next call resumes at the failed one.
+ * @throws PipelineError
+ * @throws FenceLostError
  */
 export const captureWindow = async (deps: CaptureDeps, request: CaptureRequest): Promise<Captured> => {
   const { pipeline, cadence, window } = request;
@@ -129,7 +135,7 @@ export const captureWindow = async (deps: CaptureDeps, request: CaptureRequest):
       return await readWindow(deps, request, repeats);
     } catch (error) {
       if (!(error instanceof PaginationLostError)) throw error;
-      // Nobody can go on from there, neither this run nor the next.
+      // The position is lost, so neither this run nor the next can resume the set.
       await transaction(deps.pool, async (tx) => {
         const open = await findOpenSet(tx, { pipeline: pipeline.name, source: cadence, ...window });
         if (open) await abandonSets(tx, [open]);
@@ -156,7 +162,7 @@ const readWindow = async (
     cadencesOf(pipeline).find(({ name }) => name === cadence) ?? { every: 'day' },
   );
   const facts: SetFacts = { pipeline: pipeline.name, setId: reading.setId, cadence, ...window };
-  // An old list is as old as its window, whenever it is asked for.
+  // A historical list is dated at the end of its window, regardless of when it is fetched.
   const isOld = 'full' in pipeline.windows && pipeline.windows.asOf === true && window.to <= deps.clock();
   const clock = isOld ? () => new Date(window.to.getTime() - 1_000) : deps.clock;
   const read = openPageReader(source, { ...deps, clock: risingClock(clock) });
@@ -197,7 +203,8 @@ const readWindow = async (
     }
     repeats.requireStable();
   } catch (error) {
-    // The pages before are kept, unless this run was replaced or its database is away: then they are fetched again.
+    // Commit the earlier pages. If this run was superseded or the database is unavailable, they are refetched
+    // later.
     await batch
       .flush(progress, false)
       .then(batch.settled)
@@ -210,7 +217,7 @@ const readWindow = async (
   return { resumed: reading.resumed, ...batch.totals };
 };
 
-/** Instants that never repeat, so that "newest" is always clear within a run. */
+/** Wraps a clock to be strictly increasing, so that captures within a run never tie. */
 const risingClock = (clock: () => Date): (() => Date) => {
   let last = 0;
   return () => {
@@ -258,7 +265,7 @@ const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest
       completedAt = capture.fetchedAt;
     },
     isFull: (): boolean => held >= flushBytes || captures.length >= flushPages,
-    /** Begins a commit; the pages after it are fetched meanwhile. Waits for the one before. */
+    /** Waits for the previous commit, then starts the next in the background while more pages are fetched. */
     flush: async (progress: Progress, complete: boolean): Promise<void> => {
       const batch = captures;
       const seen = { watermark, completedAt };
@@ -267,7 +274,7 @@ const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest
       await committing;
       if (batch.length === 0 && !complete) return;
       committing = commitBatch(batch, progress, complete, seen);
-      // Its failure is thrown where it is waited for.
+      // Avoids an unhandled rejection. The error is thrown when the promise is awaited.
       committing.catch(() => {});
     },
     settled: (): Promise<void> => committing,

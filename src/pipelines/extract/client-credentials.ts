@@ -3,7 +3,9 @@ import { openTokenSource, type TokenSource } from '../../platform/connections/oa
 import type { ClientCredentials } from '../definition/declaration.ts';
 import { asRefusal, type Transport } from './http.ts';
 
-/** Gives a bearer token; pass one that was refused to get another. @throws Refusal if none can be had now */
+/**
+ * Returns a bearer token. Pass a rejected token to get a new one. @throws Refusal if no token can be obtained
+ */
 export type Tokens = (signal: AbortSignal, refused?: string) => Promise<string>;
 
 /** Tokens for the `auth` of a pipeline's declaration. `lookUp` resolves its variables, at the first request. */

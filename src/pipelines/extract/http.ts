@@ -19,12 +19,12 @@ export type HttpResponse = {
   readonly body: Uint8Array;
 };
 
-/** Makes one request. Redirects are answers, not followed. @throws Refusal */
+/** Sends one request. Redirects are returned, not followed. @throws Refusal */
 export type Transport = (request: HttpRequest) => Promise<HttpResponse>;
 
 /**
- * Why an answer is not taken for one, in a word that bronze keeps; or why there was no whole one: `timeout`, `connection`,
- * `too_large`.
+ * A rejected response, or a request without a complete response (`timeout`, `connection`, `too_large`).
+ * Bronze stores `kind` as the reason.
  */
 export class Refusal extends Error {
   readonly kind: string;
@@ -36,7 +36,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The refusal that a failed request is; other errors are returned as they are. */
+/** Converts a ConnectionError to a Refusal. Other errors are returned unchanged. */
 export const asRefusal = (error: unknown): unknown => {
   if (!(error instanceof ConnectionError)) return error;
   const kinds = {
@@ -49,7 +49,10 @@ export const asRefusal = (error: unknown): unknown => {
   return new Refusal(kinds[error.kind], error.message, { cause: error });
 };
 
-/** Sends requests, each with the connection whose URL its address starts with. `close` ends the sockets. */
+/**
+ * Opens a transport that sends each request over the connection whose URL is a prefix of its address. `close`
+ * ends the sockets.
+ */
 export const openTransport = (
   connections: readonly HttpConnection[] = [],
 ): { send: Transport; close: () => Promise<void> } => {

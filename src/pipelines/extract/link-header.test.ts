@@ -21,7 +21,7 @@ it('finds the next page among other links, however they are written', () => {
 });
 
 it('looks at a hostile header once', () => {
-  // With a pattern that begins anew at each `<`, these take minutes.
+  // A regular expression that restarts at each `<` would take minutes on these.
   for (const part of ['<', '<a>', '<a>;', '<a>;"', '<a>; rel= ', '<a>; rel="prev ', ' ', '<a>; rel="\\']) {
     expect(nextLink(part.repeat(1_000_000 / part.length)), part).toBeNull();
   }

@@ -1,6 +1,6 @@
 /**
- * The address whose relation is `next` in a `Link` header (RFC 8288), or null. Each character is looked at once: the
- * header is a stranger's, and may be long. What is no link ends the search.
+ * Returns the `next` URL of a `Link` header (RFC 8288), or null. It runs in linear time, because the header
+ * is untrusted and may be long. A malformed link ends the search.
  */
 export const nextLink = (header: string): string | null => {
   for (let open = header.indexOf('<'); open >= 0; ) {
@@ -34,7 +34,7 @@ const readParameters = (header: string, from: number): { parameters: string[]; e
   return { parameters, end: at };
 };
 
-/** Of several `rel` parameters the first counts; it may name several relations. */
+/** Returns the relations in the first `rel` parameter, which may list several. */
 const relations = (parameters: readonly string[]): string[] => {
   for (const parameter of parameters) {
     const equals = parameter.indexOf('=');

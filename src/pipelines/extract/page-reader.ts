@@ -30,14 +30,16 @@ import {
 import { countRecords, textOf } from './records.ts';
 import { type ParsedResponse, parseResponse } from './response.ts';
 
-/** What an API said to one request, whole, and what was made of it: taken, or refused and why. */
+/**
+ * The record of one request and its response, and whether the response was accepted or why it was rejected.
+ */
 export type Capture = {
   readonly method: string;
-  /** Without secrets: these are in headers only. */
+  /** The request's URL. It contains no secrets, which are sent only in headers. */
   readonly address: string;
-  /** Names of the headers sent; the values of secrets are not there. */
+  /** The request headers, with each secret replaced by its name. */
   readonly sent: Readonly<Record<string, string>>;
-  /** Null where there was no answer. */
+  /** HTTP status, or null if there was no response. */
   readonly status: number | null;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
@@ -64,7 +66,7 @@ const defaultTimeoutMs = 30_000;
 const keptHeaders =
   /^(date|etag|last-modified|content-(type|length|encoding|language)|retry-after|link|x-(ratelimit|request|correlation)-.*|ratelimit.*|age|cache-control)$/;
 
-/** Reasons that another try may mend. */
+/** Rejection reasons that are transient, and so are retried. */
 const passing = new Set([
   'throttled',
   'server_error',
@@ -88,16 +90,16 @@ const headerValue = (value: string | Secret, env: NodeJS.ProcessEnv, name: strin
   return `${value.prefix ?? ''}${found}`;
 };
 
-/** Base address: the environment's, else the declared one. */
+/** Returns the base URL from the environment, or else the declared default. */
 export const baseOf = ({ base }: HttpSource, env: NodeJS.ProcessEnv): string =>
   (env[base.env] || base.default).replace(/\/+$/, '');
 
-/** Lets at most so many requests through in so many seconds. */
+/** Creates a sliding-window rate limiter of `requests` per `perSeconds`. */
 export const openRateLimit = (
   limit: HttpSource['rateLimit'],
   now: () => number = () => performance.now(),
 ): ((wait: (ms: number) => Promise<void>) => Promise<void>) => {
-  /** When the last requests were let through: as many as may go together. */
+  /** Start times of the most recent requests, at most `limit.requests` of them. */
   const times: number[] = [];
   return async (wait) => {
     if (!limit) return;
@@ -108,7 +110,7 @@ export const openRateLimit = (
   };
 };
 
-/** One for each source of this process: its limit holds across windows. */
+/** One rate limiter per source and process, so that the limit applies across windows. */
 const rateLimits = new WeakMap<HttpSource, ReturnType<typeof openRateLimit>>();
 
 const rateLimitOf = (source: HttpSource): ReturnType<typeof openRateLimit> => {
@@ -129,7 +131,7 @@ const nextAddress = (
     state.next,
     state.next.startsWith('?') ? `${base}${pathOf(source, values)}` : `${base}/`,
   );
-  // A secret header must not follow a link to somewhere else.
+  // Never follow a link to another origin, which would receive the secret headers.
   if (url?.origin !== new URL(base).origin) {
     const found = url?.origin ?? `an invalid URL (${state.next.slice(0, 200)})`;
     throw new PaginationLostError(`the next page must be on ${new URL(base).origin}, found ${found}`);
@@ -140,13 +142,13 @@ const nextAddress = (
 export type PageRead = {
   readonly capture: Capture;
   readonly after: PageState | undefined;
-  /** Of an HTTP response that was accepted. */
+  /** The parsed body, if an HTTP response was accepted. */
   readonly response?: ParsedResponse | undefined;
   /** Why a full list may lack rows. */
   readonly partial?: string | undefined;
 };
 
-/** What a page is asked for, with the values of the template that are the same for all pages. */
+/** The parameters of a page request, including the template values shared by all pages. */
 export type PageRequest = RangeRequest &
   Pick<TemplateValues, 'last' | 'zone' | 'since'> &
   Pick<PagingFacts, 'knownSize' | 'isFullList' | 'keyPaths'> & {
@@ -155,7 +157,7 @@ export type PageRequest = RangeRequest &
     readonly isParent?: boolean;
   };
 
-/** The source as it requests its parent list: with the same address, headers and limits. */
+/** Derives the source that requests the parent list. It shares the base URL, headers and limits. */
 const parentOf = (source: HttpSource): HttpSource => {
   const {
     method: _method,
@@ -176,10 +178,10 @@ export type PageReader = (
 ) => Promise<PageRead>;
 
 /**
- * Reads pages of a source, each with its tries. Every answer that is refused on the way is handed to
- * `onRefused`: it is evidence too.
- * @throws PipelineError after the last try, or at once where another would not help
- * @throws PaginationLostError the reading has to begin anew
+ * Creates a page reader with retries. Every rejected response is passed to `onRefused`, so that bronze
+ * records it too.
+ * @throws PipelineError after the last attempt, or at once if the error is not transient
+ * @throws PaginationLostError if the capture must restart
  */
 export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDeps): PageReader => {
   const lookUp = (what: BaseUrl | Secret): string =>
@@ -227,7 +229,7 @@ export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDe
   };
 };
 
-/** The path and query of a page. Some APIs refuse an empty cursor, so `param` is left out of the first request. */
+/** Builds a page's path and query. Some APIs reject an empty cursor, so the first request omits `param`. */
 const pathOf = ({ path, pagination }: HttpSource, values: TemplateValues): string => {
   const filled = fillTemplate(path, values);
   if (pagination?.kind !== 'cursor' || pagination.param === undefined || values.cursor === undefined)
@@ -236,7 +238,7 @@ const pathOf = ({ path, pagination }: HttpSource, values: TemplateValues): strin
   return `${filled}${filled.includes('?') ? '&' : '?'}${parameter}`;
 };
 
-/** Accepts a response as the page that `state` stands for. @throws Refusal */
+/** Validates a response as the page at `state`, and computes the next position. @throws Refusal */
 const acceptPage = (
   source: HttpSource,
   { knownSize, isFullList, keyPaths }: PageRequest,
@@ -303,7 +305,7 @@ const readHttp = async (
   let refusal: Refusal | undefined;
   try {
     answer = await ask();
-    // A token may be withdrawn before its time.
+    // A token may be revoked before it expires, so retry once with a new one.
     if (answer.status === 401 && source.auth) answer = await ask();
     taken = acceptPage(source, request, state, answer);
   } catch (error) {
@@ -364,7 +366,7 @@ const readCustom = async (
     ...rest,
   });
   try {
-    // A run that is cancelled does not wait for code that may never answer.
+    // A cancelled run must not wait for a custom source that may never return.
     const given = await unlessAborted(
       source.read({ from, to, slice, next, watermark, env: deps.env, signal }),
       signal,

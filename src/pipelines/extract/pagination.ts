@@ -7,20 +7,23 @@ import { type ParsedResponse, valueAt, withNumbersAsText } from './response.ts';
 
 /** The position of a request's next page. It is stored with the capture set as JSON, so that another run can resume. */
 export type PageState = {
-  /** From 0. */
+  /** Zero-based page number. */
   readonly page: number;
-  /** Records of the pages before. */
+  /** Number of records on the earlier pages. */
   readonly offset: number;
   /** Cursor, or absolute address of the page, as the last response gave it. */
   readonly next: string | null;
-  /** What the next page must show if no row was added or removed meanwhile (see `markOf`). */
+  /** The value that the next page must match if no row was added or removed in between (see `markOf`). */
   readonly mark?: string | undefined;
-  /** The page before is numbered and had no total, so `mark` stands for its last record. */
+  /**
+   * True if the previous page must be reread to detect moved rows. `mark` is then the hash of its last
+   * record.
+   */
   readonly readAgain?: boolean | undefined;
   readonly before?: PagesBefore | undefined;
 };
 
-/** What the earlier pages of a request have shown. */
+/** Summary of the earlier pages of a request. */
 type PagesBefore = {
   /** Records on the last page, and on the largest one. */
   readonly count: number;
@@ -29,11 +32,11 @@ type PagesBefore = {
   readonly hashes: readonly string[];
   /** The lowest total that a page has declared. */
   readonly total?: number | undefined;
-  /** The last page has announced another one, by its total or `hasMore`. */
+  /** Whether the last page announced another one, by its total or `hasMore`. */
   readonly announced: boolean;
   /** The link that led to the last page. */
   readonly link?: string | null;
-  /** The last page's last record: its `lastMark`, and the mark of its key alone. */
+  /** Hashes of the previous page's last record: its `lastMark`, and a hash of its key alone. */
   readonly last?: { readonly mark: string; readonly key: string };
 };
 
@@ -54,7 +57,9 @@ type Linked = Exclude<Paged, Counted>;
 const isCounted = (pagination: Pagination): pagination is Counted =>
   pagination.kind === 'page' || pagination.kind === 'offset' || pagination.kind === 'odata';
 
-/** Pages by offset begin with the last record of the page before. */
+/**
+ * Whether pages overlap: with offset pagination, each page starts with the last record of the previous one.
+ */
 const overlaps = (pagination: Pagination): boolean =>
   (pagination.kind === 'offset' || pagination.kind === 'odata') &&
   pagination.size > 1 &&
@@ -85,7 +90,10 @@ const keyMark = (record: unknown, { keyPaths = [] }: PagingFacts): string =>
 const lastMark = ({ kind }: Pagination, record: unknown, facts: PagingFacts): string =>
   kind === 'link' ? keyMark(record, facts) : recordMark(record);
 
-/** After an interruption, an equal total says little: the page before is read again, and must end as it did. */
+/**
+ * After an interruption an unchanged total is weak evidence, so the previous page is reread and must end with
+ * the same record.
+ */
 export const afterPause = <State extends PageState>(state: State): State =>
   state.readAgain === false && state.before?.last
     ? { ...state, mark: state.before.last.mark, readAgain: true }
@@ -93,7 +101,7 @@ export const afterPause = <State extends PageState>(state: State): State =>
 
 const pageHashes = new WeakMap<ParsedResponse, string>();
 
-/** Equal for pages with the same records, in any order. */
+/** Hashes a page's records, independently of their order. */
 const pageHash = (page: ParsedResponse): string => {
   let found = pageHashes.get(page);
   if (found === undefined) {
@@ -105,7 +113,10 @@ const pageHash = (page: ParsedResponse): string => {
   return found;
 };
 
-/** What will show whether rows moved before the next page: this page's total, or else its last record. */
+/**
+ * Returns the value used to detect moved rows before the next page: this page's total, or else a hash of its
+ * last record.
+ */
 const markOf = (
   pagination: Exclude<Paged, { kind: 'cursor' }>,
   page: ParsedResponse,
@@ -129,7 +140,9 @@ export const mayBePastEnd = (pagination: Pagination, { before, next }: PageState
   before.count < pagination.size &&
   !before.announced;
 
-/** Some APIs answer a page past the end with the last page, or with the first. */
+/**
+ * Whether the page repeats an earlier one. Past the end, some APIs return the last or the first page again.
+ */
 const isRepeated = (pagination: Pagination, { before }: PageState, page: ParsedResponse): boolean =>
   isCounted(pagination) && page.records.length > 0 && before?.hashes.includes(pageHash(page)) === true;
 
@@ -154,9 +167,9 @@ export const hasMoved = (
 };
 
 /**
- * If a page has nothing in common with the page before, that one is read again, and `isSame` must hold for it. This
- * applies to numbered pages without a total, and to an empty page by offset. It is not needed for a page that was shorter
- * than an earlier one and turned out to be the last.
+ * Returns the previous page to reread, and an `isSame` check that it must pass, if this page cannot show
+ * whether rows moved. That applies to numbered pages without a total, and to an empty page by offset. It is
+ * not needed if the previous page was shorter than an earlier one and turned out to be the last.
  */
 export const pageToCompare = (
   pagination: Pagination,
@@ -183,7 +196,7 @@ export const pageToCompare = (
   };
 };
 
-/** How many records at the end of a page are on no page before it. */
+/** Counts the records of a page that were not on an earlier page. */
 export const newRecords = (pagination: Pagination, state: PageState, page: ParsedResponse): number => {
   if (isRepeated(pagination, state, page)) return 0;
   return Math.max(0, page.records.length - (overlaps(pagination) && state.mark !== undefined ? 1 : 0));
@@ -208,13 +221,13 @@ export const pageValues = (
   }
 };
 
-/** What is known of a request besides its pagination. */
+/** Context of a request that helps to decide whether its list has ended. */
 export type PagingFacts = {
   /** False: its template has no `{page}` or `{offset}`, so only a link can lead to another page. */
   readonly canCount?: boolean;
   /** The first page of the previous full list had this many records, and was not the last. */
   readonly knownSize?: number | undefined;
-  /** Rows that the list lacks will be removed. */
+  /** True for a full snapshot, where rows missing from the list are removed. */
   readonly isFullList?: boolean | undefined;
   /** The paths of the fields that identify a record. Empty: only the whole record does. */
   readonly keyPaths?: readonly string[] | undefined;
@@ -298,7 +311,9 @@ export const pageAfter = (
   return { page: state.page + 1, offset, next: null, ...markOf(pagination, page, null, facts), before };
 };
 
-/** For a request that declares no pagination, and whose records must be complete. @throws PaginationLostError */
+/**
+ * Checks that the response to an unpaginated request announces no further pages. @throws PaginationLostError
+ */
 export const requireOnlyPage = (page: Page): void => {
   if (flagsMore(page)) throw new PaginationLostError('the API says that it has more: declare its pagination');
   requireNoLink(page);
@@ -309,7 +324,7 @@ const requireNoLink = (page: Page): void => {
   if (link) throw new PaginationLostError(link);
 };
 
-/** Pages by number or offset, with a request that has no place for either. */
+/** Whether pagination is by page or offset, but the request has no placeholder for either. */
 const cannotAdvance = ({ kind }: Pagination, { canCount }: PagingFacts): boolean =>
   canCount === false && (kind === 'page' || kind === 'offset');
 
@@ -320,7 +335,10 @@ export const whyPartial = (pagination: Pagination, page: Page, facts: PagingFact
   return pagination.kind === 'none' ? unfollowedLink(page) : undefined;
 };
 
-/** A path that has never matched, on a page that is full, is more likely wrong than the end of the list. */
+/**
+ * Throws if a full first page has nothing at `pagination.at`: the path is more likely wrong than the list
+ * complete.
+ */
 const requireLastPage = (
   { at, size, total }: Linked,
   { page }: PageState,
@@ -340,26 +358,29 @@ const requireLastPage = (
 
 const pageCountName = /(pages|paginas|page_?count|last_?page)$/i;
 
-/** What a page says about the rest of its list. @throws PaginationLostError */
+/** Returns the total and the `hasMore` flag that a page declares. @throws PaginationLostError */
 const declaredBy = (
   pagination: Paged,
   { before }: PageState,
   { json, records, text }: ParsedResponse,
 ): { total: number | undefined; hasMore: boolean | undefined } => {
-  // A number of pages shows that the list has changed, but not how many records it has.
+  // A page count can reveal that the list changed, but it is not a record count.
   const countsPages = pagination.kind === 'page' && pageCountName.test(pagination.total ?? '');
   const total = countsPages ? undefined : totalOf(pagination, { json, records });
   if (pagination.hasMore === undefined) return { total, hasMore: flagsMore({ json, records }) || undefined };
   const hasMore = valueAt(json, pagination.hasMore);
   if (typeof hasMore === 'boolean') return { total, hasMore };
-  // A status from `emptyOn` has no body, so what the page before has announced still holds.
+  // A status from `emptyOn` has no body, so the previous page's announcement still applies.
   if (text === undefined && records.length === 0) return { total, hasMore: before?.announced };
   throw new PaginationLostError(
     `expected true or false at "${pagination.hasMore}" (pagination.hasMore), found ${hasMore === undefined ? 'nothing' : hasMore === null ? 'null' : typeof hasMore}`,
   );
 };
 
-/** The next page's cursor or address. Null: the response says that there is none. Undefined: it says nothing. */
+/**
+ * Returns the next page's cursor or URL: null if the response says that there is none, undefined if it does
+ * not say.
+ */
 const nextOf = (pagination: Paged, page: Page): string | null | undefined => {
   if (pagination.kind === 'page' || pagination.kind === 'offset') return undefined;
   const path = pagination.kind === 'odata' ? '@odata.nextLink' : pagination.at;

@@ -44,7 +44,7 @@ const make = (name: string, source: Partial<HttpSource>, rest: Partial<PipelineD
 const parameter = (url: string, name: string): number => Number(new URL(url).searchParams.get(name));
 
 describe('rows that are removed while one pages', () => {
-  /** Seven rows; one of the first page goes before the second one is asked for, `times` times. */
+  /** An API that removes its first row after each of the first `times` requests, ending with seven rows. */
   const shrinking = (times: number, respond: (url: string, rows: { id: number }[]) => unknown): TestApi => {
     let left = times;
     let rows = Array.from({ length: 7 + times }, (_, id) => ({ id }));
@@ -171,7 +171,7 @@ it('small files are joined, also while a merge replaces them, and silver can be 
       silver: { columns: { id: { type: 'int' }, valor: { type: 'int' } }, key: ['id'] },
     },
   );
-  // Answers that are as old as those before would make silver anew, as one file.
+  // Advance the clock: responses with equal timestamps would trigger a rebuild of silver into one file.
   let now = Date.parse('2024-01-04T02:00:00Z');
   const clock = (): Date => {
     now += 1_000;

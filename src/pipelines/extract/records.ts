@@ -1,4 +1,7 @@
-/** The member at a path such as `meta.next`; undefined where there is none. A key with dots in it is tried first. */
+/**
+ * Returns the value at a path such as `meta.next`, or undefined. A key that itself contains dots is tried
+ * first.
+ */
 export const at = (value: unknown, path: string): unknown => {
   if (typeof value !== 'object' || value === null) return undefined;
   if (Object.hasOwn(value, path)) return (value as Record<string, unknown>)[path];
@@ -11,8 +14,9 @@ export const at = (value: unknown, path: string): unknown => {
 };
 
 /**
- * The records of an answer: the list at `path`; without one the answer itself, a list or a single record.
- * @throws Error where there is no list
+ * Returns a response's records: the list at `path`, or without a path the response itself (a list or a single
+ * record).
+ * @throws Error if there is no list
  */
 export const listAt = (json: unknown, path: string | undefined): unknown[] => {
   const found = path === undefined ? json : at(json, path);

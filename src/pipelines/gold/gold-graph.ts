@@ -5,20 +5,20 @@ import { messageOf } from '../../shared/errors.ts';
 import type { Gold, Pipeline } from '../definition/declaration.ts';
 import { goldModel, goldTable } from './gold.ts';
 
-/** A gold table with the tables that it reads, `silver.bcb_sgs`. */
+/** A gold table in the dependency graph, with the tables that it reads, such as `silver.bcb_sgs`. */
 export type GoldNode = {
   readonly name: string;
   readonly owner: string;
   readonly gold: Gold;
   readonly reads: readonly string[];
   readonly model: SqlModel;
-  /** Why it can't be made: it follows nothing, and keeps nobody else's tables from being made. */
+  /** Why the table cannot be built. It then has no dependencies and does not block other tables. */
   readonly fault?: string;
 };
 
 /**
- * Every gold table of the pipelines, each after those that it reads. SQL that can't be parsed, a name that is there
- * twice or a circle is the fault of the tables that have it: their own pipelines report it.
+ * Returns all gold tables of the pipelines in dependency order. Unparsable SQL, a duplicate name or a cycle
+ * sets `fault` on the affected tables, and only their own pipelines report it.
  */
 export const goldGraph = (
   connection: DuckDBConnection,
@@ -32,10 +32,10 @@ export const goldGraph = (
   return graph;
 };
 
-/** Parsing all SQL for each of many pipelines would take longer than their runs. */
+/** Cache of graphs. Parsing all SQL for each of many pipelines would take longer than their runs. */
 const graphs = new WeakMap<readonly Pipeline[], Promise<GoldNode[]>>();
 
-/** @throws ExpectedError a gold table of the pipeline can't be made */
+/** Checks a pipeline's gold tables. @throws ExpectedError if one of them cannot be built */
 export const requireGold = (graph: readonly GoldNode[], { name }: Pick<Pipeline, 'name'>): void => {
   const faults = graph.flatMap(({ owner, fault }) => (owner === name && fault !== undefined ? [fault] : []));
   if (faults.length > 0) throw new ExpectedError(faults.join('\n'));

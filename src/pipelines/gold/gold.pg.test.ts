@@ -83,7 +83,7 @@ it("refuses a table of Lastro's, of another pipeline or of another engine, and l
     "gold.envelopes: it is one of Lastro's own",
   );
   expect((await loadTable(fixture.lake, 'gold.envelopes')).metadataLocation).toBe(metadataLocation);
-  // Also before the desk has created it.
+  // The name is reserved even before the order desk has created the table.
   await expect(named('areas').take([record(1)])).rejects.toThrow("Lastro's own");
 
   const foreign = await createTable(fixture.lake, 'gold.alheia', { columns: [{ name: 'x', type: 'int' }] });
@@ -132,7 +132,7 @@ it('closes new tables unless their definition names the readers, and keeps those
   const asBefore = await configuredPolicies({ LAKE_POLICIES: undefined, LAKE_DEFAULT_READERS: 'lake' });
   expect(await readable('CRD01', asBefore)).toEqual(every);
 
-  // As release 0.2 left them.
+  // Remove the properties, to simulate tables created by release 0.2.
   for (const name of all)
     await setProperties(fixture.lake, name, { 'lastro.readers': null, 'lastro.owner': null });
   await table.take([record(2)]);

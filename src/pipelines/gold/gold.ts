@@ -30,13 +30,14 @@ export type GoldOutcome = {
   readonly rows: number;
 };
 
-/** A pipeline's gold table as a model of the lake. `reads`: the tables that its SQL names. */
+/** Converts a pipeline's gold table to a lake SQL model. `reads` lists the tables that its SQL names. */
 export const goldModel = (pipeline: Pipeline, gold: Gold, reads: readonly string[]): SqlModel => {
   const table = goldTable(gold.name);
   return {
     table,
     label: table,
-    // Not one pipeline: a gold table may move to another file, and `goldGraph` refuses a name that is declared twice.
+    // The owner is shared, so that a gold table can move to another pipeline. `goldGraph` rejects duplicate
+    // names.
     owner: 'pipelines',
     readers: gold.readers ?? pipeline.readers,
     personal: gold.personal,
@@ -71,9 +72,10 @@ export const isGoldStale = async (
 };
 
 /**
- * Brings one gold table up to date, as a run of its own: the whole table, or its stale groups. An unchanged result commits
- * no snapshot. `follows` is the pipeline whose run asks for it.
- * @throws ModelError @throws TableOwnerError
+ * Refreshes one gold table, or its stale groups, as a separate run. An unchanged result commits no snapshot.
+ * `follows` is the pipeline that triggered the refresh.
+ * @throws ModelError
+ * @throws TableOwnerError
  */
 export const refreshGold = async (
   deps: GoldDeps,
@@ -85,7 +87,7 @@ export const refreshGold = async (
   if (!rebuild && !(await readStaleness(pool, model))) return current;
   const sources = await sourceTables(deps, model);
   if (!sources) {
-    // The first commit to the missing table then asks for the build.
+    // Register the model, so that the first commit to the missing table triggers the build.
     await registerModel(pool, model, model.reads);
     return { ...current, state: 'waiting' };
   }
@@ -134,7 +136,10 @@ export const refreshGold = async (
   });
 };
 
-/** Several pipelines may have changed what one gold table reads: the second waits for the first. */
+/**
+ * Runs `work` under a lease, waiting if it is held. Several pipelines may refresh the same gold table at
+ * once.
+ */
 const whenFree = async <T>(lease: WithLease, work: Parameters<typeof withLease<T>>[1]): Promise<T> => {
   const deadline = performance.now() + 4 * runLeaseTtlMs;
   for (;;) {

@@ -1,14 +1,17 @@
 import { isNode, lower, type Node, text } from '../../lake/lake.ts';
 
-/** What an expression of DuckDB's syntax tree is made of. A column is its path: `['t', 'valor']`. */
+/**
+ * The column references and subqueries of a DuckDB expression. A column is given as its path: `['t',
+ * 'valor']`.
+ */
 export type Parts = {
   /** Columns that the value is computed from. */
   readonly columns: string[][];
-  /** Columns that choose between values: of CASE and FILTER. */
+  /** Columns in the conditions of CASE and FILTER. */
   readonly conditions: string[][];
-  /** Columns that a window is cut and ordered by. */
+  /** Columns in a window's PARTITION BY and ORDER BY. */
   readonly windows: string[][];
-  /** Queries inside of it. */
+  /** Subqueries of the expression. */
   readonly queries: Node[];
   isAggregate: boolean;
 };
@@ -43,7 +46,7 @@ const walkNode = (node: Node, parts: Parts, columns: string[][], walk: Walk): vo
       walk(node.else_expr, columns);
       break;
     case 'LAMBDA': {
-      // Its parameters look like columns.
+      // Exclude the lambda's parameters, which are parsed as column references.
       const parameters = new Set(partsOf(node.lhs).columns.map((path) => lower(path[0])));
       columns.push(...partsOf(node.expr).columns.filter((path) => !parameters.has(lower(path[0]))));
       break;
@@ -70,7 +73,10 @@ export const partsOf = (expression: unknown): Parts => {
   return parts;
 };
 
-/** The name that DuckDB gives a column without alias, as far as other queries can refer to it. */
+/**
+ * Returns the name by which other queries can refer to a selected expression: its alias, or DuckDB's default
+ * name.
+ */
 export const nameOf = (expression: Node): string => {
   if (text(expression.alias) !== '') return text(expression.alias);
   if (expression.class === 'COLUMN_REF') return names(expression.column_names).at(-1) ?? '';

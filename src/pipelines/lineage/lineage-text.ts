@@ -35,5 +35,5 @@ const datasetText = (dataset: Dataset): string => {
   return [`${head}${from}`, ...lines].join('\n');
 };
 
-/** Lineage for people: the datasets in order, each with where its columns come from. */
+/** Formats lineage as text: the datasets in order, each with the origins of its columns. */
 export const lineageText = (datasets: readonly Dataset[]): string => datasets.map(datasetText).join('\n\n');

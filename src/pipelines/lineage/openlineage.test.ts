@@ -20,7 +20,9 @@ beforeAll(async () => {
 });
 afterAll(() => session.close());
 
-/** Written after the specification: version 2-0-2 of the events and the versions of the facets that are named there. */
+/**
+ * The schemas below follow the OpenLineage specification: events 2-0-2, and the facet versions named there.
+ */
 const facet = (properties: Record<string, unknown>, required: string[]) => ({
   type: 'object',
   required: ['_producer', '_schemaURL', ...required],

@@ -16,7 +16,7 @@ const facet = (schema: string, body: Record<string, unknown>): Facet => ({
   ...body,
 });
 
-/** Those that are undefined are left out. */
+/** Facets by name. Undefined ones are omitted from the JSON. */
 type Facets = Readonly<Record<string, Facet | undefined>>;
 
 type EventDataset = {
@@ -57,14 +57,17 @@ export const locationsOf = (
   },
 });
 
-/** A UUID (version 8) from a text: the same run has the same one in every event. */
+/** Derives a version 8 UUID from a text, so that all events of a run share one id. */
 export const runUuid = (text: string): string => {
   const hex = createHash('sha256').update(text).digest('hex');
   const variant = ((Number.parseInt(hex.slice(16, 18), 16) & 0x3f) | 0x80).toString(16);
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-${variant}${hex.slice(18, 20)}-${hex.slice(20, 32)}`;
 };
 
-/** Namespace and name by the naming rules of OpenLineage: of a source its host and path, of a table the lake's place. */
+/**
+ * Returns a dataset's OpenLineage namespace and name: host and path for a source, lake location and name for
+ * a table.
+ */
 const placeOf = (dataset: Dataset, places: Locations): { namespace: string; name: string } => {
   if (dataset.layer !== 'source') return { namespace: places.lake, name: dataset.name };
   const address = places.addressOf(dataset.pipeline) ?? dataset.address ?? dataset.name;
@@ -116,11 +119,11 @@ const columnLineage = (dataset: Dataset, all: readonly Dataset[], places: Locati
   });
 };
 
-/** One run of one step: what makes a dataset. */
+/** One execution of a step that produces a dataset. */
 export type StepRun = {
   readonly eventType: RunEvent['eventType'];
   readonly at: Date;
-  /** Of the attempt; the same for every step of it. */
+  /** Id of the pipeline run, shared by all its steps. */
   readonly runId: string;
   readonly output: Dataset;
   readonly rows?: number;
@@ -128,8 +131,9 @@ export type StepRun = {
 };
 
 /**
- * The event of a step: the job is named after the dataset that it makes (`bcb_sgs.silver.bcb_sgs`), its inputs and
- * outputs carry schema and data source, the output its column lineage.
+ * Builds the OpenLineage event of a step. The job is named after its output dataset
+ * (`bcb_sgs.silver.bcb_sgs`). Inputs and outputs carry schema and data source facets, and the output also its
+ * column lineage.
  */
 export const runEvent = (step: StepRun, all: readonly Dataset[], places: Locations): RunEvent => {
   const { output, runId } = step;
@@ -151,7 +155,7 @@ export const runEvent = (step: StepRun, all: readonly Dataset[], places: Locatio
           step.error === undefined
             ? undefined
             : facet('1-0-1/ErrorMessageRunFacet', {
-                // Another system keeps it, and it may quote an answer.
+                // Mask the message: it may quote a response, and an external system stores it.
                 message: maskText(step.error),
                 programmingLanguage: 'TypeScript',
               }),

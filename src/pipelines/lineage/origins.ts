@@ -1,10 +1,10 @@
 /**
- * How a column's values come from another one: taken over as they are, computed from single values, or from many rows.
- * The words of OpenLineage.
+ * How a column derives from another, in OpenLineage's terms: copied, computed per row, or aggregated over
+ * rows.
  */
 export type Derivation = 'IDENTITY' | 'TRANSFORMATION' | 'AGGREGATION';
 
-/** How a column decides which rows there are, or where they lie, without being part of a value. */
+/** How a column affects the selection, grouping or order of rows without contributing to a value. */
 export type Influence = 'FILTER' | 'JOIN' | 'GROUP_BY' | 'SORT' | 'WINDOW' | 'CONDITIONAL';
 
 export type Origin = { readonly table: string; readonly column: string; readonly derivation: Derivation };
@@ -19,7 +19,7 @@ export type InfluencingColumn = {
 
 const strength: Record<Derivation, number> = { IDENTITY: 0, TRANSFORMATION: 1, AGGREGATION: 2 };
 
-/** Each origin once, with the strongest of its derivations. */
+/** Deduplicates origins, keeping the strongest derivation of each. */
 export const mergeOrigins = (origins: readonly Origin[]): Origin[] => {
   const merged = new Map<string, Origin>();
   for (const origin of origins) {
@@ -35,14 +35,16 @@ export const atLeast = (origins: readonly Origin[], least: Derivation): Origin[]
     strength[origin.derivation] < strength[least] ? { ...origin, derivation: least } : origin,
   );
 
-/** A relation of a FROM. `open`: a table whose columns are not known, so any name may be one of them. */
+/**
+ * A relation in a FROM clause. `open` names a table whose columns are unknown, so any name may belong to it.
+ */
 export type Source = {
   readonly alias: string;
   readonly columns: readonly LineageColumn[];
   readonly open?: string;
 };
 
-/** What names stand for at a place of a query: its FROM, then that of the query around it. */
+/** The scope for resolving names: a query's FROM clause, then that of the enclosing query. */
 export type Scope = { readonly sources: readonly Source[]; readonly outer: Scope | undefined };
 
 const ofSource = (source: Source, column: string): readonly Origin[] | undefined => {
@@ -52,8 +54,8 @@ const ofSource = (source: Source, column: string): readonly Origin[] | undefined
 };
 
 /**
- * The origins of a column by its path: `alias.column`, or a name that one relation has (several after USING). A name
- * that none is known to have is that of the only relation whose columns are not known.
+ * Resolves a column path to its origins: `alias.column`, or a bare name that one relation has (several after
+ * USING). An unknown name is attributed to the relation with unknown columns, if there is exactly one.
  */
 export const resolveColumn = (
   path: readonly string[],

@@ -14,16 +14,16 @@ export type LineageField = {
   readonly origins: readonly Origin[];
 };
 
-/** A table, or the API behind it, with where each of its columns comes from. `table` of an origin is a dataset's name. */
+/** A table or source API, with the origins of each column. An origin's `table` is a dataset name. */
 export type Dataset = {
   readonly name: string;
   readonly layer: Layer;
-  /** What makes it: of which pipeline, and its SQL where it is made by SQL. */
+  /** The pipeline that produces the dataset. `sql` is its query, if it has one. */
   readonly pipeline: string;
   readonly sql?: string;
-  /** Base address or kind, of a source. */
+  /** For a source: its URL template, or its name if it is not HTTP. */
   readonly address?: string;
-  /** Datasets that it is made of. */
+  /** Names of the input datasets. */
   readonly reads: readonly string[];
   readonly fields: readonly LineageField[];
   readonly influences: readonly InfluencingColumn[];
@@ -44,7 +44,7 @@ const source = ({ name, source: from }: Pipeline, fields: readonly LineageField[
 
 const identity = (table: string, column: string): Origin => ({ table, column, derivation: 'IDENTITY' });
 
-/** A column of the contract: which field of the answers, or of the request, it is. */
+/** A declared silver column, and the response or request field that it reads. */
 type Contracted = { readonly column: string; readonly field: string; readonly declared: SilverColumn };
 
 const contracted = ({ silver }: Pipeline): Contracted[] =>
@@ -58,16 +58,16 @@ const contracted = ({ silver }: Pipeline): Contracted[] =>
     };
   });
 
-/** Whether a field stands in the request, not in the answer. */
+/** Whether a field comes from the request instead of the response. */
 const isOfRequest = (field: string): boolean => field.startsWith('fatia.') || field.startsWith('pedido_');
 
-/** Events of a stream lie in its own table, with columns; answers of an API are bodies. */
+/** Returns the name of a pipeline's bronze table. A stream's events are in the stream's own table. */
 const bronzeName = ({ name, source: from }: Pipeline): string =>
   `bronze.${from.kind === 'stream' ? from.name : name}`;
 const bronzeField = ({ source: { kind } }: Pipeline, field: string): string =>
   isOfRequest(field) || kind === 'stream' ? field : `corpo.${field}`;
 
-/** A value is taken over where its type is the text that came; everything else is read by the contract. */
+/** Whether silver converts the value. Only a plain string column copies it unchanged. */
 const isConverted = ({ type, format, decimal }: SilverColumn): boolean =>
   type !== 'string' || format !== undefined || decimal !== undefined;
 
@@ -105,7 +105,7 @@ const silver = async (
     ]),
   );
   const { sql } = pipeline.silver;
-  // The contract's records stand behind the unqualified name `registros`.
+  // Silver's SQL refers to the typed records by the unqualified name `registros`.
   const read: SqlLineage | undefined =
     sql === undefined
       ? undefined
@@ -161,9 +161,10 @@ const gold = async (
 };
 
 /**
- * Every dataset of the pipelines with the lineage of its columns, each after those that it is made of. It comes from the
- * declarations and the SQL alone: nothing is run and no table has to exist. Gold tables that can't be made are left out.
- * @throws QueryError for SQL of silver that can't be parsed
+ * Returns all datasets of the pipelines with their column lineage, in dependency order. It uses only the
+ * declarations and the SQL, so nothing runs and no table needs to exist. Gold tables that cannot be built are
+ * omitted.
+ * @throws QueryError if a silver query cannot be parsed
  */
 export const pipelineLineage = async (
   connection: DuckDBConnection,
@@ -201,8 +202,8 @@ export const pipelineLineage = async (
 };
 
 /**
- * What belongs to a name: a pipeline (`bcb_sgs`) with everything that is made of it, or a table (`gold.selic_mensal`,
- * `silver.bcb_sgs`) with everything that it is made of. In order.
+ * Selects datasets, in order. For a table (`gold.selic_mensal`): it and everything upstream. For a pipeline
+ * (`bcb_sgs`): its datasets, everything downstream, and their inputs.
  */
 export const lineageOf = (datasets: readonly Dataset[], name: string): Dataset[] => {
   const chosen = new Set<string>();

@@ -11,8 +11,8 @@ import { type Locations, locationsOf, type RunEvent, runEvent, type StepRun } fr
 import { type Dataset, pipelineLineage } from './pipeline-lineage.ts';
 
 /**
- * Sends what runs have done to the receiver of OPENLINEAGE_URL, where there is one. Gives what could not be sent,
- * for people: a receiver that is away, or SQL that can't be followed, fails no run.
+ * Sends the runs' lineage events to OPENLINEAGE_URL, if set. Returns messages about undelivered events: an
+ * unavailable receiver or unparsable SQL never fails a run.
  */
 export const sendLineage = async (
   deps: PipelineDeps,
@@ -35,7 +35,7 @@ export const sendLineage = async (
   }
 };
 
-/** A step by the name of the dataset that it makes. */
+/** A step of a run, identified by the name of its output dataset. */
 type Step = Omit<StepRun, 'eventType' | 'at' | 'output'> & {
   readonly table: string;
   readonly seconds: number;
@@ -47,7 +47,7 @@ const windowSteps = (
 ): Step[] => {
   const step = { runId, seconds: report.seconds ?? 0, error: state === 'failed' ? error : undefined };
   const silver = { ...step, table: `silver.${pipeline}`, rows: report.added };
-  // A rebuild reads bronze and writes silver: no answer was asked for.
+  // A rebuild only reads bronze, so it has no bronze step.
   return cadence === 'silver' ? [silver] : [{ ...step, table: `bronze.${pipeline}` }, silver];
 };
 
@@ -55,8 +55,7 @@ const goldSteps = ({ gold, state, rows }: GoldOutcome, runId: string): Step[] =>
   state === 'done' || state === 'unchanged' ? [{ runId, table: `gold.${gold}`, rows, seconds: 0 }] : [];
 
 /**
- * The events of a run that has ended at `at`: for each step its start, and its end or failure. Steps that had nothing
- * to do have none.
+ * Returns the events of a run that ended at `at`: START, and COMPLETE or FAIL, for each step that did work.
  */
 export const runEvents = (
   run: PipelineRun,
@@ -86,7 +85,7 @@ type ReceiverOptions = {
   readonly url: string;
   /** `OPENLINEAGE_API_KEY`: sent as a bearer token. */
   readonly apiKey?: string | undefined;
-  /** Longest wait for the server. Default 5,000 ms. */
+  /** Request timeout. Default 5,000 ms. */
   readonly timeoutMs?: number;
 };
 
@@ -101,14 +100,14 @@ const post = async ({ url, apiKey, timeoutMs = 5_000 }: ReceiverOptions, event: 
     body: JSON.stringify(event),
     signal: AbortSignal.timeout(timeoutMs),
   });
-  // The body is read so that the connection is free again; what is in it does not matter.
+  // Drain the body to release the connection.
   await answer.body.dump();
   if (answer.statusCode >= 300) throw new Error(`expected 2xx, found ${answer.statusCode}`);
 };
 
 /**
- * A receiver of OpenLineage events: it gives those that did not arrive, with why, and never throws. After the first event
- * that a server does not take, the rest of that call is not tried: a dead server costs one time limit, not one for each.
+ * Creates a sender of OpenLineage events. It never throws, and returns a message for each undelivered event.
+ * It stops at the first failure, so that a dead server costs only one timeout.
  */
 export const lineageReceiver =
   (options: ReceiverOptions) =>

@@ -16,7 +16,7 @@ const tables: Record<string, string[]> = {
 const read = (sql: string): Promise<SqlLineage> =>
   sqlLineage(session.connection, sql, (table) => tables[table]);
 
-/** `{ mes: 's.t.dia TRANSFORMATION' }` */
+/** Returns each column's origins as text, such as `{ mes: 's.t.dia TRANSFORMATION' }`. */
 const columns = async (sql: string): Promise<Record<string, string>> =>
   Object.fromEntries(
     (await read(sql)).columns.map(({ name, origins }) => [

@@ -14,21 +14,21 @@ import {
 } from './origins.ts';
 
 export type SqlLineage = {
-  /** Columns of the answer, in order. */
+  /** The result columns, in order. */
   readonly columns: readonly LineageColumn[];
   readonly influences: readonly InfluencingColumn[];
   /** Tables that the query reads, as `namespace.table`. */
   readonly tables: readonly string[];
-  /** Mentions of columns that no table is known to have: lineage is incomplete there. */
+  /** Column references that match no known table. Their lineage is missing. */
   readonly unresolved: readonly string[];
 };
 
-/** The columns of a table by its name, `namespace.table` in lower case; undefined where they are not known. */
+/** Returns the columns of a table (`namespace.table`, in lower case), or undefined if they are unknown. */
 export type ColumnsOf = (table: string) => readonly string[] | undefined;
 
 /**
- * Which columns of which tables the columns of a query come from. The query is parsed by DuckDB, not run.
- * @throws QueryError for what is no single query over tables
+ * Computes the column lineage of a query. DuckDB parses the query without running it.
+ * @throws QueryError unless the SQL is a single query over tables
  */
 export const sqlLineage = async (
   connection: DuckDBConnection,
@@ -38,7 +38,7 @@ export const sqlLineage = async (
   const { tree, tables } = await parseStatement(connection, sql);
   const bare = tables.find(({ namespace }) => namespace === '');
   if (bare) {
-    // Which table a name alone means depends on what the lake has at the time.
+    // An unqualified name is ambiguous: it depends on which tables the lake has at the time.
     throw new QueryError(`expected a table name as namespace.table, found ${JSON.stringify(bare.table)}`);
   }
   const [statement] = nodes(tree.statements);
@@ -59,14 +59,14 @@ type Reading = {
   readonly unresolved: Set<string>;
 };
 
-/** Where a query stands: within which other query, and behind which WITH. */
+/** The context of a query: its enclosing scope and the visible CTEs. */
 type Place = {
   readonly reading: Reading;
   readonly outer: Scope | undefined;
   readonly ctes: ReadonlyMap<string, readonly LineageColumn[]>;
 };
 
-/** Where an expression stands. `before`: the columns selected so far, which it may name. */
+/** The context of an expression. `before` holds the columns selected earlier, which it may reference. */
 type Context = { readonly place: Place; readonly scope: Scope; readonly before: readonly LineageColumn[] };
 
 const originsOf = (paths: readonly string[][], { place, scope, before }: Context): Origin[] =>
@@ -86,7 +86,7 @@ const note = ({ reading }: Place, origins: readonly Origin[], influence: Influen
 
 const inside = ({ place, scope }: Context): Place => ({ ...place, outer: scope });
 
-/** The origins of an expression's value. What it only depends on is noted. */
+/** Returns the origins of an expression's value, and records its indirect influences. */
 const valueOrigins = (expression: Node, context: Context): Origin[] => {
   const { columns, conditions, windows, queries, isAggregate } = partsOf(expression);
   note(context.place, originsOf(conditions, context), 'CONDITIONAL');
@@ -99,7 +99,7 @@ const valueOrigins = (expression: Node, context: Context): Origin[] => {
   return mergeOrigins(atLeast([...originsOf(columns, context), ...inner], least));
 };
 
-/** What a condition, a grouping or an order looks at. */
+/** Records the columns of a condition, grouping or ordering as influences. */
 const depend = (expression: unknown, influence: Influence, context: Context): void => {
   const { columns, conditions, windows, queries } = partsOf(expression);
   note(context.place, originsOf([...columns, ...conditions, ...windows], context), influence);
@@ -157,7 +157,7 @@ const baseTable = (node: Node, aliases: readonly string[], { reading, ctes }: Pl
 
 const joinSources = (node: Node, place: Place): Source[] => {
   const left = isNode(node.left) ? sourcesOf(node.left, place) : [];
-  // What stands to the right may name what stands to the left (LATERAL).
+  // The right side of a join may reference the left side (LATERAL).
   const beside = { ...place, outer: { sources: left, outer: place.outer } };
   const right = isNode(node.right) ? sourcesOf(node.right, beside) : [];
   const context = { place, scope: { sources: [...left, ...right], outer: place.outer }, before: [] };

@@ -9,7 +9,7 @@ export type AlertDeps = {
   readonly db: Pool;
   readonly clock: () => Date;
   readonly log: Log;
-  /** Where sources keep something for pipelines: their addresses and secrets. */
+  /** Environment with the sources' addresses and secrets, needed to query their WAL retention. */
   readonly env: NodeJS.ProcessEnv;
   readonly serviceNow?: ServiceNow | undefined;
 };
@@ -20,7 +20,7 @@ const titles = {
   source_log: (pipeline: string) => `The source of pipeline ${pipeline} retains too much WAL`,
 };
 
-/** Opens the incident of a trouble, or says in it that it still holds; undefined: it is over. */
+/** Opens or updates the incident for a problem, or resolves it if `trouble` is undefined. */
 const reportState = async (
   deps: AlertDeps,
   { name }: Pipeline,
@@ -37,7 +37,9 @@ const reportState = async (
 
 const maxShown = 20;
 
-/** Alerts of one pipeline: its windows, its tables and their parts, and what its source keeps for it. */
+/**
+ * Checks one pipeline's alerts: stale windows, stale tables or groups, and the WAL that its source retains.
+ */
 export const alertOn = async (deps: AlertDeps, pipeline: Pipeline): Promise<void> => {
   const { freshness } = pipeline;
   if (freshness) {
@@ -55,7 +57,7 @@ export const alertOn = async (deps: AlertDeps, pipeline: Pipeline): Promise<void
     if (stale.length > maxShown) shown.push(`and ${stale.length - maxShown} more`);
     await reportState(deps, pipeline, 'stale_tables', shown.join('; ') || undefined);
   }
-  // A source that is away fails the run, which has an alert of its own.
+  // An unavailable source is ignored here: it fails the run, which raises its own alert.
   const { hold } = await fetchRetention(pipeline, deps.env);
   if (hold)
     await reportState(

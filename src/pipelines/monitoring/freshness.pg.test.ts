@@ -47,7 +47,7 @@ const pipeline = definePipeline({
   },
 });
 
-/** Warnings are what an alert is without ServiceNow. */
+/** Returns the alerts, which are logged as warnings when ServiceNow is not configured. */
 const alerts = async (clock: () => Date): Promise<string[]> => {
   const told: string[] = [];
   const log = { warn: (_: unknown, text: string) => told.push(text) } as unknown as Log;
@@ -108,7 +108,7 @@ describe('freshness of tables and their parts', () => {
       ),
     ]);
 
-    // Only what changed is measured anew: rows that a later window brings, and a series that comes for the first time.
+    // Only changed groups are remeasured: one with new rows, and a series that appears for the first time.
     rows = [
       { serie: 11, data: '2024-01-11', valor: 1 },
       { serie: 7, data: '2024-01-11', valor: 1 },

@@ -8,7 +8,7 @@ import { cadencesOf, hourMs } from '../definition/windows.ts';
 import type { LazySession } from '../transform/session.ts';
 import type { PipelineDeps } from '../types.ts';
 
-/** Hours since the pipeline's newest done window ended; infinite where none is done. */
+/** Returns the hours since the pipeline's newest completed window ended, or Infinity if there is none. */
 export const windowAge = async (db: Db, pipeline: Pipeline, now: Date): Promise<number> => {
   const ends = await Promise.all(
     cadencesOf(pipeline).map(({ name: source }) =>
@@ -19,10 +19,10 @@ export const windowAge = async (db: Db, pipeline: Pipeline, now: Date): Promise<
   return Math.max(0, (now.getTime() - newest) / hourMs);
 };
 
-/** Most parts of a table that have an age of their own: those that are furthest behind. */
+/** Max groups per table whose age is tracked. The stalest groups are kept. */
 const maxParts = 1_000;
 
-/** How old a table, or a part of it, is. */
+/** The age of a table, or of one group of its rows. */
 export type TableAge = Awaited<ReturnType<typeof tableAges>>[number];
 
 const targetsOf = ({ freshness }: Pipeline): readonly TableFreshness[] => freshness?.tables ?? [];
@@ -30,9 +30,9 @@ const targetsOf = ({ freshness }: Pipeline): readonly TableFreshness[] => freshn
 const measureOf = ({ column, by }: TableFreshness): string => JSON.stringify([column, by ?? null]);
 
 /**
- * Measures how far the rows of the pipeline's tables reach, of those that changed since they were measured last. To be
- * called when a run is over: until then status and alerts have what was measured before.
- * @throws ExpectedError a target names a column that is not there, or holds no instant
+ * Records the newest row time of each table with a freshness target that changed since it was last measured.
+ * Call it after a run; until then, status and alerts use the previous measurement.
+ * @throws ExpectedError if a target's column does not exist or is not a date or timestamp
  */
 export const measureFreshness = async (
   deps: Pick<PipelineDeps, 'pool' | 'lake' | 'files'>,
@@ -84,7 +84,7 @@ const newestOf = async (
   if (by !== undefined) typeOf(by);
   const { connection } = await session();
   using held = await scan(deps, table);
-  // A date counts to its end, as in the checks; a timestamp without zone is UTC.
+  // As in the checks, a date counts from the end of the day, and a timestamp without a zone is UTC.
   const end = type === 'date' ? ` + INTERVAL '1' DAY` : '';
   const part = by === undefined ? `''` : `coalesce(CAST(${quoteName(by)} AS VARCHAR), 'null')`;
   const rows = await allRows(
@@ -99,7 +99,9 @@ const newestOf = async (
   return found.length === 0 ? [{ part: '', newest: null }] : found;
 };
 
-/** The ages of the tables that have a target, by what was measured last. Reads PostgreSQL only. */
+/**
+ * Returns the ages of the tables with a freshness target, from the last measurement. Reads only PostgreSQL.
+ */
 export const tableAges = async (db: Db, pipeline: Pipeline, now: Date) => {
   const ages = await Array.fromAsync(targetsOf(pipeline), async (target) => {
     const found = await db.query<{ part: string; newest: Date | null }>(
@@ -107,7 +109,7 @@ export const tableAges = async (db: Db, pipeline: Pipeline, now: Date) => {
       [target.table, measureOf(target)],
     );
     const parts = new Map(found.rows.map(({ part, newest }) => [part, newest]));
-    // Parts that are named have to be there.
+    // A group listed in `except` must exist, so a missing one is reported as stale.
     for (const part of Object.keys(target.except ?? {})) if (!parts.has(part)) parts.set(part, null);
     if (parts.size === 0 || (target.by !== undefined && parts.size > 1)) parts.delete('');
     if (parts.size === 0) parts.set('', null);
@@ -121,7 +123,7 @@ export const tableAges = async (db: Db, pipeline: Pipeline, now: Date) => {
           // A value of the target's `by` column; null: the whole table.
           part: part === '' ? null : part,
           newest: newest?.toISOString() ?? null,
-          // Hours since then; null: there is no row, or no table.
+          // Hours since the newest row. Null if there is no row or no table.
           age: age === null ? null : Math.round(age),
           target: hours,
           stale: age === null || age > hours,
@@ -131,6 +133,6 @@ export const tableAges = async (db: Db, pipeline: Pipeline, now: Date) => {
   return ages.flat();
 };
 
-/** `gold.selic_mensal 433: 30 h old, the target is 24 h` */
+/** Formats an age, such as `silver.bcb_sgs 433: newest row is 30 h old, the target is 24 h`. */
 export const formatAge = ({ table, part, age, target }: TableAge): string =>
   `${table}${part === null ? '' : ` ${part}`}: ${age === null ? 'no rows' : `newest row is ${age} h old`}, the target is ${target} h`;

@@ -15,16 +15,21 @@ export type GaugeDeps = {
   readonly env: NodeJS.ProcessEnv;
 };
 
-/** Sources are other people's databases: they are asked so seldom, however often metrics are. */
+/**
+ * Min interval between queries to source databases, which belong to others, however often metrics are
+ * scraped.
+ */
 const holdEveryMs = 60_000;
 
-/** Metrics of the pipelines as they are declared when metrics are asked for: files come and are mended meanwhile. */
+/**
+ * Registers the pipeline metrics. Definitions are reloaded on each scrape, since files may be added or fixed.
+ */
 export const watchPipelines = (deps: GaugeDeps, catalogue: () => Promise<Catalogue>): void => {
   const { db, metrics, clock, log } = deps;
   const declared = async (): Promise<Pipeline[]> =>
     (await catalogue()).listed.map(({ pipeline }) => pipeline);
   const registers = [metrics];
-  /** A metric that can't be read must not keep the others from being shown. */
+  /** Logs a metric's read error, so that the other metrics are still reported. */
   const reading = async (what: string, read: () => Promise<void>): Promise<void> =>
     read().catch((error: unknown) => log.warn({ err: error }, `could not read the pipeline metric: ${what}`));
 
@@ -43,7 +48,10 @@ export const watchPipelines = (deps: GaugeDeps, catalogue: () => Promise<Catalog
       });
     },
   });
-  /** A gauge of its own for each: metrics are collected one by one. */
+  /**
+   * Registers a gauge over the table ages. Each gauge reads them itself, since metrics are collected
+   * independently.
+   */
   const ofTables = (name: string, help: string, value: (age: TableAge) => number): void => {
     new Gauge({
       name,

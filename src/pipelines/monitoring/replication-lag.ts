@@ -24,7 +24,10 @@ export const isRetentionCritical = ({ bytes, limitBytes, state }: SourceHold): b
 const shownBytes = (bytes: number): string =>
   bytes < 1_000_000 ? `${Math.ceil(bytes / 1_000)} KB` : `${(bytes / 1_000_000).toFixed(1)} MB`;
 
-/** `slot lastro_public_contas keeps 12.4 MB of the source's log (limit 1073.7 MB, extended), last read 3 h ago` */
+/**
+ * Formats WAL retention, such as `slot s retains 12.4 MB of WAL on the source (limit 1073.7 MB, extended),
+ * not read for 3 h`.
+ */
 export const formatRetention = ({ what, bytes, limitBytes, state, unreadSeconds }: SourceHold): string => {
   const read =
     unreadSeconds === null

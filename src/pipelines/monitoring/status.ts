@@ -30,7 +30,7 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
     const holes = await findHoles(pool, place);
     return {
       cadence: name,
-      // How far it is done without a break.
+      // End of the contiguous range of completed windows.
       doneTo: done?.to.toISOString() ?? null,
       watermark: done?.watermark ?? null,
       due: (await dueWindows(pool, pipeline, { now, cadence: name })).length,
@@ -50,21 +50,21 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
   return {
     pipeline: pipeline.name,
     cadences,
-    // Hours since the end of the newest done window, and the target.
+    // Hours since the newest completed window ended, and the target.
     age,
     freshness,
     stale: freshness !== null && (age === null || age > freshness),
-    // A run makes silver anew.
+    // If true, the next run rebuilds silver.
     modelChanged: await isModelChanged(pool, pipeline),
     quarantined: await countQuarantine(deps, pipeline),
-    // Gold tables that have yet to follow.
+    // Names of the stale gold tables.
     goldOwed: owed,
     lastRuns: (await listRuns(pool, { kinds: [pipelineKind], subject: pipeline.name, limit: 5 })).map(
       runView,
     ),
-    // Of the tables that have a target, and their parts.
+    // Ages of the tables with a freshness target, and of their groups.
     tables: await tableAges(pool, pipeline, now),
-    // What the source keeps until it is read, or why it could not be asked.
+    // The WAL that the source retains, or the error from querying it.
     hold,
     holdError,
   };

@@ -3,22 +3,24 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { Check } from '../definition/declaration.ts';
 
-/** What a check looks at: anything that may stand behind FROM, with its columns as the engine names them. */
+/** The relation that a check reads (anything valid after FROM), with its columns as the engine names them. */
 export type CheckTarget = { readonly relation: string; readonly columns: readonly Column[] };
 
 /**
- * A check as SQL that DuckDB and Trino read alike. `rows` gives the failing rows, whole; `figure` one row with one
- * value that `judge` compares with what is expected.
+ * A check compiled to SQL that runs on both DuckDB and Trino. `rows` selects the failing rows; `figure`
+ * selects one value, which `judge` evaluates.
  */
 export type CompiledCheck = {
-  /** For people. */
+  /** Human-readable description of the expectation. */
   readonly expected: string;
 } & (
   | { readonly rows: string }
   | { readonly figure: string; readonly judge: (value: unknown, now: Date) => boolean }
 );
 
-/** A check that cannot be compiled: an unknown column, a value that is none of the column's type. */
+/**
+ * A check cannot be compiled, because of an unknown column or a value that does not fit the column's type.
+ */
 export class CheckError extends ExpectedError {
   constructor(message: string) {
     super(message, 1);
@@ -26,7 +28,10 @@ export class CheckError extends ExpectedError {
   }
 }
 
-/** The name of a check where its author gave none: `range valor`. It is how its history is found, so it must not depend on its place. */
+/**
+ * Returns a check's name, by default its kind and columns (`range valor`). Its history is keyed by the name,
+ * so the name must not depend on the check's position.
+ */
 export const checkName = (check: Check): string => {
   if (check.name !== undefined) return check.name;
   if ('columns' in check) return `${check.kind} ${check.columns.join(', ')}`;
@@ -44,9 +49,9 @@ const columnOf = ({ relation, columns }: CheckTarget, name: string): Column => {
 const numeric = /^(tinyint|smallint|integer|bigint|hugeint|real|double|decimal)\b/;
 
 /**
- * A literal of the column's type, in the spelling that both engines read. Numbers are written as digits, because a
- * cast to the column's decimal would round a bound that has more of them; instants as `TIMESTAMP '… UTC'`, which is
- * with zone in Trino and the same instant in DuckDB, whose sessions here are in UTC.
+ * Formats a literal of the column's type that both engines accept. Numbers stay plain digits, because a cast
+ * to the column's decimal would round a more precise bound. Instants become `TIMESTAMP '… UTC'`, which has a
+ * zone in Trino and means the same in DuckDB, whose sessions are in UTC.
  */
 const literal = (column: Column, value: string | number): string => {
   const text = String(value);
@@ -79,7 +84,7 @@ const rangeCondition = (column: Column, { min, max }: Extract<Check, { kind: 'ra
     throw new CheckError(`range of ${column.name}: expected min, max or both, found neither`);
   }
   const name = quoteName(column.name);
-  // NOT (a AND b): NaN, which compares differently in the two engines, is then out of a closed range in both.
+  // NaN compares differently in the two engines. With NOT (a AND b), it is outside a closed range in both.
   const holds = [
     ...(min === undefined ? [] : [`${name} >= ${literal(column, min)}`]),
     ...(max === undefined ? [] : [`${name} <= ${literal(column, max)}`]),
@@ -92,7 +97,7 @@ const bounds = (min: number | undefined, max: number | undefined): string =>
     ', ',
   );
 
-/** `silver.ibge_localidades` with each part quoted. */
+/** Quotes each part of a table name such as `silver.ibge_localidades`. */
 const tableName = (name: string): string => name.split('.').map(quoteName).join('.');
 
 /** Compiles a check for a target. @throws CheckError */
@@ -161,7 +166,10 @@ export const compileCheck = (check: Check, target: CheckTarget): CompiledCheck =
   }
 };
 
-/** A date counts to its end; a timestamp without zone is UTC. Nothing at all is never fresh. */
+/**
+ * Whether the newest value is within `hours`. A date counts from the end of the day, a timestamp without a
+ * zone is UTC, and null is stale.
+ */
 const isFresh = (newest: unknown, hours: number, now: Date): boolean => {
   if (typeof newest !== 'string') return false;
   const isDay = newest.length === 10;

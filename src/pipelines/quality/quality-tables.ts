@@ -14,7 +14,7 @@ import type { QualityReport } from './run-checks.ts';
 
 /** One row for each check of each run. */
 export const resultsTable = 'qualidade.resultados';
-/** Every row that a check found wrong. */
+/** The table of all rows that failed a check. */
 export const failingRowsTable = 'qualidade.linhas_reprovadas';
 
 const runColumns: TableDefinition['columns'] = [
@@ -58,7 +58,7 @@ const compacted = { properties: { [autoCompactionProperty]: 'true' } };
 
 export type RecordedRun = { readonly runId: string; readonly pipeline: string };
 
-/** Rows that are written and not visible yet; commit their `qualityChanges`. */
+/** Data files that are written but not committed. Commit them with `qualityChanges`. */
 export type StagedQuality = {
   readonly results: DataFile[];
   readonly failing: DataFile[];
@@ -71,8 +71,8 @@ const textColumns = (names: readonly string[]): string =>
   `{${names.map((name) => `${name}: 'VARCHAR'`).join(', ')}}`;
 
 /**
- * Writes a report's rows as files of the two tables, before any transaction is open. Twice for one run and table is
- * harmless: the second one's files are never committed.
+ * Writes a report as data files of the two quality tables, outside any transaction. Calling it twice for one
+ * run and table is harmless: the second call's files are never committed.
  */
 export const stageQuality = async (
   { lake, session }: { lake: Lake; session: DuckSession },

@@ -10,10 +10,10 @@ export type CheckResult = {
   readonly name: string;
   readonly kind: Check['kind'];
   readonly onFail: NonNullable<Check['onFail']>;
-  /** `error`: it could not be run, which is neither a pass nor a fail. */
+  /** `error` means that the check could not run, which is neither a pass nor a fail. */
   readonly outcome: 'pass' | 'fail' | 'error';
   readonly expected: string;
-  /** What was found instead; the reason of an error. */
+  /** The actual result, or the error message. */
   readonly found: string | null;
   readonly checkedRows: number;
   readonly failingRows: number;
@@ -28,11 +28,14 @@ export type QualityReport = {
 };
 
 export type ChecksRequest = {
-  /** For people and for the history: `silver.bcb_sgs`. */
+  /** The table's name in reports and in the history, such as `silver.bcb_sgs`. */
   readonly table: string;
-  /** What the checks' SQL reads. Default: the table. */
+  /** The relation that the checks read. Default: the table. */
   readonly relation?: string;
-  /** Columns by which a row is found again, for instance its key and its place in bronze. Absent ones are left out. */
+  /**
+   * Columns that identify a failing row, such as its key and its position in bronze. Missing columns are
+   * skipped.
+   */
   readonly pointer: readonly string[];
   readonly checks: readonly Check[];
   /** A new file for the failing rows. */
@@ -40,9 +43,9 @@ export type ChecksRequest = {
 };
 
 /**
- * Runs the checks on a table. All failing rows are written, whatever their number; memory holds one batch.
- * A check that is wrong itself (its SQL, its column) is an `error` among the results.
- * @throws QueryError where the engine is at fault: the run is to be tried again
+ * Runs checks on a table and writes all failing rows to a file, one batch in memory at a time. An invalid
+ * check (bad SQL, unknown column) gives an `error` result.
+ * @throws QueryError if the engine fails; the run should be retried
  */
 export const runChecks = async (
   { query, clock }: { query: Query; clock: () => Date },
@@ -98,7 +101,7 @@ const figureOf = async (query: Query, sql: string): Promise<SqlValue> => {
 
 type Found = Pick<CheckResult, 'outcome' | 'expected' | 'found' | 'failingRows'>;
 
-/** A check's history is found by its name, so two of one table can't share it. */
+/** The result for a duplicate check name. History is keyed by name, so names must be unique per table. */
 const nameless: Found = {
   outcome: 'error',
   expected: 'a unique name',

@@ -4,9 +4,8 @@ import { messageOf } from '../../shared/errors.ts';
 import type { Query } from './run-checks.ts';
 
 /**
- * Checks over what a DuckDB session holds: views and temporary tables that are not committed anywhere yet. The rows
- * are gathered in a table that may spill before they are read: a stream that fails in the middle would look like one
- * that is over.
+ * Creates a query function over a DuckDB session's uncommitted views and temporary tables. Results are first
+ * materialised in a table that can spill to disk, because a stream that fails midway would look complete.
  */
 export const sessionQuery = (connection: DuckDBConnection): Query =>
   async function* (sql) {

@@ -3,9 +3,10 @@ import { definePipeline } from '../definition/define.ts';
 /**
  * Banco Central do Brasil, PTAX: the dollar's closing rates, by OData.
  *
- * An answer does not say which day a quote is of: `dataHoraCotacao` is when it was published, and that has been days
- * later. So each request is for one day, and the day is the request's. Days without a quote are 200 with an empty list;
- * some days have the same quote twice within milliseconds; the fraction of a second has one to six digits.
+ * A response does not say which day a quote belongs to: `dataHoraCotacao` is the publication time, which has
+ * been days later. So each request covers one day, and the date comes from the request. Days without a quote
+ * return 200 with an empty list. Some days have the same quote twice within milliseconds. Fractional seconds
+ * have one to six digits.
  */
 export default definePipeline({
   name: 'bcb_ptax',
@@ -20,7 +21,7 @@ export default definePipeline({
     pagination: { kind: 'odata', size: 100 },
     rateLimit: { requests: 10, perSeconds: 1 },
   },
-  // A quote that is published days late is found by the days before, which are asked for again.
+  // The lookback reloads earlier days, to find quotes that are published late.
   zone: 'America/Sao_Paulo',
   windows: [{ every: 'day', from: '2026-01-01', lookback: 7, requestSpan: 1 }],
   readers: 'lake',

@@ -2,7 +2,7 @@ import { definePipeline } from '../definition/define.ts';
 
 const dayMs = 86_400_000;
 
-/** Monday to Friday in `[from, to)`. */
+/** Counts the weekdays (Monday to Friday) in `[from, to)`. */
 const weekdays = (from: Date, to: Date): number => {
   let count = 0;
   for (let at = from.getTime(); at < to.getTime(); at += dayMs) {
@@ -12,7 +12,7 @@ const weekdays = (from: Date, to: Date): number => {
   return count;
 };
 
-/** First days of a month in `[from, to)`. */
+/** Counts the first days of a month in `[from, to)`. */
 const months = (from: Date, to: Date): number => {
   let count = 0;
   for (let at = from.getTime(); at < to.getTime(); at += dayMs) if (new Date(at).getUTCDate() === 1) count++;
@@ -20,11 +20,11 @@ const months = (from: Date, to: Date): number => {
 };
 
 /**
- * Banco Central do Brasil, time series (SGS): Selic (series 11, per cent a day, business days) and IPCA (series 433,
- * per cent a month, dated the first of the month and published around the tenth of the next).
+ * Banco Central do Brasil, time series (SGS): Selic (series 11, per cent a day, business days) and IPCA
+ * (series 433, per cent a month, dated the first of the month and published around the tenth of the next).
  *
- * The API writes days as dd/MM/yyyy and decimals as text, answers 404 where a range has no value, and 406 to more than
- * ten years of a daily series.
+ * The API writes dates as dd/MM/yyyy and decimals as text. It returns 404 for a range without values, and 406
+ * for more than ten years of a daily series.
  */
 export default definePipeline({
   name: 'bcb_sgs',
@@ -36,7 +36,7 @@ export default definePipeline({
     emptyOn: [404],
     rateLimit: { requests: 5, perSeconds: 1 },
   },
-  // IPCA of a month comes up to 41 days after the day that it is dated, and both are restated now and then.
+  // A month's IPCA is published up to 41 days after its date, and both series are occasionally restated.
   zone: 'America/Sao_Paulo',
   windows: [{ every: 'day', from: '2020-01-01', lookback: 45 }],
   slices: [{ serie: '11' }, { serie: '433' }],
@@ -54,7 +54,7 @@ export default definePipeline({
     },
     key: ['serie', 'data'],
     partition: { column: 'data', by: 'year' },
-    // A holiday in five weekdays, and the last two months of IPCA, may be missing from a true answer; no more.
+    // A valid response may lack one weekday in five (holidays) and the last two months of IPCA, but no more.
     expects: ({ from, to, slice }) =>
       Math.max(0, slice['serie'] === '11' ? Math.floor(weekdays(from, to) * 0.8) - 5 : months(from, to) - 2),
   },
@@ -75,8 +75,9 @@ export default definePipeline({
   gold: [
     {
       name: 'selic_mensal',
-      // Logarithms are summed as decimals: the sum is the same in whatever order an engine takes them. Of 14 digits,
-      // four more than the rate needs: engines differ in the last bit of a double's logarithm, the 19th digit here.
+      // Logarithms are summed as decimals, so that the sum does not depend on row order. They have 14 digits,
+      // four more than the rate needs: engines differ in the last bit of a double's logarithm, which is the
+      // 19th digit here.
       sql: `SELECT CAST(date_trunc('month', data) AS DATE) AS mes,
        count(*) AS dias_uteis,
        CAST((exp(CAST(sum(CAST(ln(1 + CAST(valor AS DOUBLE) / 100) AS DECIMAL(38, 14))) AS DOUBLE)) - 1) * 100 AS DECIMAL(18, 6)) AS taxa_mes,
@@ -100,7 +101,8 @@ FROM gold.selic_mensal`,
     },
     {
       name: 'ipca_acumulado',
-      // Of the published months, which are rounded: IBGE's own figure, of its index, may differ by 0,01 (2022 does).
+      // Computed from the rounded monthly rates. IBGE's own figure uses its index and may differ by 0.01, as
+      // in 2022.
       sql: `SELECT data AS mes, valor AS variacao,
        CAST((exp(CAST(sum(log_fator) OVER (PARTITION BY extract(YEAR FROM data) ORDER BY data) AS DOUBLE)) - 1) * 100 AS DECIMAL(18, 6)) AS acumulado_no_ano,
        CASE WHEN count(*) OVER (ORDER BY data ROWS BETWEEN 11 PRECEDING AND CURRENT ROW) = 12

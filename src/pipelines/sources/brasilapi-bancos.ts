@@ -1,8 +1,8 @@
 import { definePipeline } from '../definition/define.ts';
 
 /**
- * BrasilAPI: the institutions of Banco Central's list of participants, as one list. Some have no code; the ISPB keeps
- * its zeros in front, and so is text.
+ * BrasilAPI: Banco Central's full list of participating institutions. Some have no bank code. The ISPB has
+ * leading zeros, so it is stored as text.
  */
 export default definePipeline({
   name: 'brasilapi_bancos',

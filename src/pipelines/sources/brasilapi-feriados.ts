@@ -3,10 +3,10 @@ import { definePipeline } from '../definition/define.ts';
 const years = Array.from({ length: 16 }, (_, n) => String(2020 + n));
 
 /**
- * BrasilAPI: national holidays, a list for each year. A law may move or add one, also of a year that has begun: the
- * lists are read whole each day. A day can be two holidays at once (in 2030 Easter is on Tiradentes).
+ * BrasilAPI: national holidays, one list per year. A law may move or add a holiday even in the current year,
+ * so all lists are reloaded daily. One day can be two holidays (in 2030, Easter falls on Tiradentes).
  *
- * It lists both days of Carnival, and no state's own holidays: `dias_uteis_uf` takes those from `feriados_uf`.
+ * The API lists both days of Carnival, but no state holidays: `dias_uteis_uf` reads those from `feriados_uf`.
  */
 export default definePipeline({
   name: 'brasilapi_feriados',
@@ -42,8 +42,9 @@ export default definePipeline({
   gold: [
     {
       name: 'dias_uteis_uf',
-      // The calendar is made of digits, and Monday to Friday are 1 to 5 in both engines: neither has the other's
-      // functions for series, nor the other's number for Sunday.
+      // The SQL must run on DuckDB and Trino, which have different series functions and number Sunday
+      // differently. So the calendar is built by cross-joining digits, and the filter uses Monday to Friday,
+      // which are 1 to 5 in both.
       sql: `WITH digitos AS (SELECT d FROM (VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9)) AS v (d)),
      calendario AS (
        SELECT CAST(DATE '2020-01-01' + (a.d + 10 * b.d + 100 * c.d + 1000 * e.d) * INTERVAL '1' DAY AS DATE) AS dia

@@ -4,15 +4,15 @@ import { definePipeline } from '../definition/define.ts';
 const states = 'AC AL AM AP BA CE DF ES GO MA MG MS MT PA PB PE PI PR RJ RN RO RR RS SC SE SP TO'.split(' ');
 
 /**
- * Holidays of the states, from a CSV file of the user's own: `uf,dia,nome,desde,ate`. `dia` is `07-09` (every year, from
- * `desde` to `ate` where these are given) or `2024-07-09` (once). None is built in: no API that may be asked freely has
- * them, and states move them by law. Without a file there are none.
+ * State holidays, from the user's CSV file with the columns `uf,dia,nome,desde,ate`. `dia` is `07-09` (every
+ * year, from `desde` to `ate` if given) or `2024-07-09` (once). None are built in, because no free API has
+ * them and states move them by law. Without a file, the table is empty.
  */
 export default definePipeline({
   name: 'feriados_uf',
   about: 'State holidays, from your own CSV file',
   source: csvFile({ pathFrom: 'LASTRO_STATE_HOLIDAYS', optional: true }),
-  // The file is its owner's: also an empty one is believed.
+  // The user controls the file, so even an empty one is accepted.
   windows: { full: true, every: 'day', guard: { minShare: 0, minRows: 0 } },
   readers: 'lake',
   silver: {
@@ -30,7 +30,7 @@ export default definePipeline({
         dia: { type: 'string', pattern: '^(\\d{4}-)?(0[1-9]|1[0-2])-(0[1-9]|[12]\\d|3[01])$' },
       },
     },
-    // A typing error in the file is to be mended, not left out.
+    // A typo in the file should be fixed, so it fails the run instead of being quarantined.
     budget: { rows: 0 },
   },
 });

@@ -24,7 +24,7 @@ let engines: { duckdb: LakeEngine; trino: LakeEngine };
 let pipelines: Pipeline[];
 const transport = openTransport();
 
-/** From this day, without the limit of requests a second, which is there for the real APIs. */
+/** Returns the pipeline starting on the given day, without the rate limit that only the real APIs need. */
 const from = (pipeline: Pipeline, first: string): Pipeline => {
   if (pipeline.source.kind !== 'http') return pipeline;
   const { rateLimit: _, ...source } = pipeline.source;
@@ -82,7 +82,7 @@ afterAll(async () => {
   await rm(home, { recursive: true, force: true });
 });
 
-/** An answer as text, row by row, in an order of its own. */
+/** Returns a query's column names and its rows as sorted JSON strings. */
 const answer = async (engine: LakeEngine, sql: string): Promise<{ columns: string[]; rows: string[] }> => {
   const batches = await Array.fromAsync(engine.query(sql));
   return {

@@ -1,10 +1,10 @@
 import { definePipeline } from '../definition/define.ts';
 
 /**
- * IBGE: every municipality with its state, as one list. There is no date in it and no other way to see a change: each
- * answer is compared with the one before, and what is absent was removed.
+ * IBGE: the full list of municipalities with their states. It has no dates, so changes are found by comparing
+ * each response with the previous one; a missing row counts as removed.
  *
- * The newest municipality has no `microrregiao`, so the state is taken from the região imediata, which all have.
+ * The newest municipality has no `microrregiao`, so the state comes from the região imediata, which all have.
  */
 export default definePipeline({
   name: 'ibge_localidades',
@@ -29,7 +29,7 @@ export default definePipeline({
       microrregiao: { type: 'string', from: 'microrregiao.nome', doc: 'Null for the newest municipality' },
     },
     key: ['municipio_id'],
-    // A list that is cut short would otherwise remove what it lacks.
+    // Without this minimum, a truncated list would delete the missing rows.
     expects: () => 5_500,
   },
   freshness: { hours: 48 },

@@ -51,7 +51,7 @@ afterEach(async () => {
   await database.drop();
 });
 
-/** Without the limit of requests a second, which is there for the real one. */
+/** Returns the pipeline without the rate limit that only the real API needs. */
 const unlimited = (pipeline: Pipeline, windows: Pipeline['windows'] = pipeline.windows): Pipeline => {
   if (pipeline.source.kind !== 'http') return pipeline;
   const { rateLimit: _, ...source } = pipeline.source;
@@ -97,7 +97,7 @@ it('come along, each with a name of its own', async () => {
 });
 
 describe('Banco Central, SGS', () => {
-  // All years at once, where a schedule would take them one by one.
+  // Load all years in one window; the default would use one window per year.
   const sgs = unlimited(bcbSgs, [{ every: 'day', from: '2020-01-01', lookback: 45, catchUpSpan: 2_000 }]);
   beforeEach(() => open(sgs));
 
@@ -130,7 +130,7 @@ describe('Banco Central, SGS', () => {
   }, 60_000);
 
   it('takes no value for an answer, and a restated one with its history', async () => {
-    // New Year: series 11 answers 404, series 433 has its month.
+    // On New Year's Day, series 11 returns 404 and series 433 has its monthly value.
     const first = await run(sgs, '2020-01-02T05:00:00Z');
     expect(reports(first)).toMatchObject([{ state: 'done', calls: 2, records: 1, added: 1 }]);
     await run(sgs, '2020-01-04T05:00:00Z');
@@ -150,7 +150,7 @@ describe('Banco Central, SGS', () => {
       { dias_uteis: '3', taxa_mes: '0.051287' },
     ]);
 
-    // Neither success with nothing is believed, nor a value of another type.
+    // An empty successful response and a value of another type both fail the window.
     const before = await fixture.rows('silver.bcb_sgs');
     sandbox.faults.add({ partner: 'sgs', kind: 'empty' });
     const empty = await run(sgs, '2020-02-21T05:00:00Z');
@@ -265,11 +265,11 @@ describe('IBGE and BrasilAPI', () => {
     expect(empty.windows).toMatchObject([{ state: 'failed' }]);
     expect(await fixture.rows('silver.ibge_localidades', 'municipio_id')).toHaveLength(5_570);
 
-    // With them, the business days of every state, and its holidays from a file of the user.
+    // Next, compute each state's business days, including state holidays from the user's file.
     sandbox.faults.remove();
     pipelines = [holidays, ibge, feriadosUf];
     expect((await run(holidays, '2024-06-01T05:00:00Z')).gold).toMatchObject([{ state: 'waiting' }]);
-    // No file: no state has holidays of its own.
+    // Without a file there are no state holidays.
     const { gold } = await run(feriadosUf, '2024-06-01T03:00:00Z');
     expect(gold).toContainEqual({ gold: 'dias_uteis_uf', state: 'done', rows: 27 * 192 });
     const days = await fixture.rows('gold.dias_uteis_uf');
@@ -291,7 +291,8 @@ describe('IBGE and BrasilAPI', () => {
 
     const file = join(fixture.folder, 'feriados-uf.csv');
     const own = { LASTRO_STATE_HOLIDAYS: file };
-    // A Tuesday; a Sunday of that year; a day that was no holiday before 2024 and after 2025; a national one.
+    // The cases: a Tuesday, a Sunday, a holiday only in 2024 and 2025, and a date that is also a national
+    // holiday.
     const lines = [
       'SP,07-09,Revolução Constitucionalista,1997,',
       'RS,2026-09-20,Revolução Farroupilha,,',

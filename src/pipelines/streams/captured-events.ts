@@ -14,9 +14,12 @@ import type { ReadDeps } from '../table-files.ts';
 import type { PipelineDeps } from '../types.ts';
 import { eventTable } from './event-tables.ts';
 
-/** Silver reads a stream's events where they are: each commit of the stream counts as an answer, and is kept once. */
+/**
+ * Silver reads a stream's events from their bronze table, without copying them. Each commit of the stream
+ * counts as one response.
+ */
 
-/** What a record has beside `documento`. */
+/** The fields of a stream record besides `documento`. */
 export const eventFields: readonly string[] = [
   'particao',
   'posicao',
@@ -26,13 +29,16 @@ export const eventFields: readonly string[] = [
   'apagado',
 ];
 
-/** The event as a record, with the document's own digits. */
+/** SQL that builds an event's JSON record by concatenation, which keeps the document's numbers exact. */
 const recordSql = `'{"particao":' || to_json(particao) || ',"posicao":' || posicao
   || strftime(publicado_em AT TIME ZONE 'UTC', ',"publicado_em":"%Y-%m-%dT%H:%M:%S.%gZ"')
   || ',"chave":' || coalesce(to_json(chave)::VARCHAR, 'null') || ',"cabecalhos":' || cabecalhos
   || ',"apagado":' || (documento IS NULL) || ',"documento":' || coalesce(documento, 'null') || '}'`;
 
-/** One row for each commit of the events that came to the lake in a range of time; none where there is no table. */
+/**
+ * Runs an aggregate over the events committed in a time range, with one row per commit. Returns no rows if
+ * the table does not exist.
+ */
 const queryEvents = async (
   deps: ReadDeps,
   stream: string,
@@ -56,10 +62,16 @@ const queryEvents = async (
   );
 };
 
-/** A stream commits every few seconds, also without events: a window that has just passed is whole within a minute. */
+/**
+ * Number of one-second polls. A stream commits every few seconds, even without events, so a window is
+ * complete within a minute of its end.
+ */
 const tries = 60;
 
-/** @throws PipelineError the stream stands still, or nobody reads it */
+/**
+ * Waits until the stream has committed past the window's end. @throws PipelineError if it is stalled or has
+ * no consumer
+ */
 const untilCommitted = async (
   { pool, sleep: pause }: Pick<PipelineDeps, 'pool' | 'sleep'>,
   { stream, to, signal }: { stream: string; to: Date; signal: AbortSignal },
@@ -91,7 +103,11 @@ export type EventWindow = {
   readonly signal: AbortSignal;
 };
 
-/** Notes the stream's commits of a window for silver. @throws PipelineError @throws FenceLostError */
+/**
+ * Records the stream's commits in a window as a capture set for silver.
+ * @throws PipelineError
+ * @throws FenceLostError
+ */
 export const captureEvents = async (
   deps: ReadDeps & Pick<PipelineDeps, 'pool' | 'clock' | 'sleep'>,
   { pipeline, stream, cadence, window, fence, signal }: EventWindow,
@@ -130,7 +146,9 @@ export const captureEvents = async (
   return { calls: commits.length, bytes, resumed: false };
 };
 
-/** The events of commits as JSON lists, each in the order in which they were read, by the commits' captures. */
+/**
+ * Returns each commit's events as a JSON array, ordered by partition and position, and keyed by capture id.
+ */
 export const eventsOfCommits = async (
   deps: ReadDeps,
   stream: string,

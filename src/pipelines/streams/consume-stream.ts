@@ -12,23 +12,23 @@ export type ConsumeDeps = {
   readonly pool: Pool;
   readonly lake: Lake;
   readonly clock: () => Date;
-  /** Events are gathered for so long before a commit: each makes a file. Default 5,000 ms. */
+  /** How long events are buffered before a commit, since each commit writes a file. Default 5,000 ms. */
   readonly gatherMs?: number;
-  /** How long a process that died keeps the next one out. Default as for runs. */
+  /** Lease timeout: how long a dead consumer blocks the next one. Default: the same as for runs. */
   readonly leaseTtlMs?: number;
   /** Called in the transaction that commits events, with their keys. `at` is when they count as read. */
   readonly inCommit?: InCommit | undefined;
-  /** Told after each commit how many events it had. */
+  /** Called with the number of events after each non-empty commit. */
   readonly onCommit?: (events: number) => void;
 };
 
-/** A batch is committed early once it has so many bytes: it is held in memory. */
+/** A batch is held in memory, so it is committed early at this size. */
 const batchBytes = 16 * 1024 ** 2;
 
-/** What an event takes beside its document. */
+/** Estimated overhead per event, in bytes, besides its document. */
 const eventBytes = 200;
 
-/** A reading waits no longer than this for events, so that a worker that is told to stop does. */
+/** Max wait of one read, so that a worker can stop promptly. */
 const waitMs = 1_000;
 
 /**
@@ -54,14 +54,15 @@ export const consumeStream = async (
       while (!held.signal.aborted) {
         const batch = await gather(source, positions, deps.gatherMs ?? 5_000, held.signal);
         held.signal.throwIfAborted();
-        // Later than the commit before, whatever clocks say: who reads the table by this time misses nothing.
+        // Commit times strictly increase, even if clocks go back, so that readers who filter by this time
+        // miss nothing.
         committedAt = new Date(Math.max(deps.clock().getTime(), committedAt.getTime() + 1));
         await commitBatch(deps, name, held.fence, batch, committedAt);
         positions = positionsOf(batch.reached);
         if (batch.events.length > 0) deps.onCommit?.(batch.events.length);
       }
     } catch (error) {
-      // Told to stop: what was read and not committed is read again.
+      // A requested stop is not an error. Uncommitted events are read again later.
       if (!signal.aborted) throw error;
     } finally {
       await source.close();
@@ -114,7 +115,7 @@ const gather = async (
   return { events, reached };
 };
 
-/** The commit: events, quarantine and positions are one transaction, under the lease's token. */
+/** Commits events, quarantine entries and positions in one transaction, fenced by the lease. */
 const commitBatch = async (
   { pool, lake, inCommit }: ConsumeDeps,
   stream: string,

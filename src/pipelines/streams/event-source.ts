@@ -1,4 +1,4 @@
-/** One event, as its source has it. */
+/** One event, as read from its source. */
 export type StreamEvent = {
   readonly partition: string;
   /** Unique in its partition. */
@@ -6,27 +6,30 @@ export type StreamEvent = {
   readonly publishedAt: Date;
   readonly key: Uint8Array | null;
   readonly headers: readonly (readonly [string, string])[];
-  /** null: the key is gone (a tombstone). */
+  /** The payload, or null for a tombstone (a deleted key). */
   readonly value: Uint8Array | null;
-  /** Why the source could not decode it: it goes to quarantine. */
+  /** Why the source could not decode the event. If set, the event is quarantined. */
   readonly problem?: string;
 };
 
 /** How far a partition has been read. */
 export type PartitionProgress = {
-  /** Where the next reading begins, as the source writes it. */
+  /** Position at which the next read starts, in the source's own format. */
   readonly next: string;
-  /** All that was published before it has been read. */
+  /** All events published before this time have been read. */
   readonly readUntil: Date;
-  /** Events that the source had removed before they were read, since the last answer. */
+  /** Number of events that the source deleted unread, detected since the previous read. */
   readonly lost: bigint;
 };
 
-/** Where events come from. It keeps no position of its own: a commit that fails is read again from where it began. */
+/**
+ * A source of events. It stores no positions itself, so after a failed commit, reading restarts at the last
+ * committed ones.
+ */
 export type EventSource = {
   /**
-   * Reads on from `positions`, by partition; a partition that is not among them begins with the oldest event that there is.
-   * Waits at most `waitMs` for events. Answers every partition that there is.
+   * Reads events from `positions`, keyed by partition. A partition without a position starts at its oldest
+   * event. Waits at most `waitMs`, and reports the progress of every partition.
    */
   readonly read: (
     positions: ReadonlyMap<string, string>,

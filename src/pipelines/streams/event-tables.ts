@@ -27,7 +27,7 @@ const placeColumns: Columns = [
   { name: 'cabecalhos', type: 'string', required: true, doc: 'Headers, as a JSON list of names and values' },
 ];
 
-/** The document stays as it came: an event with new fields needs no other table. */
+/** The document is stored verbatim, so new event fields need no schema change. */
 const eventColumns: Columns = [
   ...placeColumns,
   { name: 'chave', type: 'string' },
@@ -44,7 +44,10 @@ const quarantineColumns: Columns = [
 export const eventTable = (stream: string): string => `bronze.${stream}`;
 export const quarantineTable = (stream: string): string => `bronze.${stream}_quarentena`;
 
-/** @throws Error where the table is there and is no table of events, but a pipeline's */
+/**
+ * Finds or creates an event table. @throws Error if a table with other columns, such as a pipeline's, has
+ * that name
+ */
 const ensure = async (lake: Lake, name: string, columns: Columns): Promise<Table> => {
   const found = await findTable(lake, name);
   if (!found) {
@@ -69,7 +72,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 type Sorted = { readonly key: string | null; readonly document: string | null } | { readonly reason: string };
 
-/** What an event says, or why it can't be taken: a key that is no text, a document that is no JSON. */
+/** Decodes an event's key and document, or returns the quarantine reason: invalid UTF-8 or invalid JSON. */
 export const readEvent = ({
   key,
   value,
@@ -88,7 +91,7 @@ export const readEvent = ({
   try {
     if (document !== null) JSON.parse(document);
   } catch {
-    // The parser's message repeats a part of the document.
+    // Omit the parser's message, which quotes part of the document.
     return { reason: 'the value is not valid JSON' };
   }
   return { key: keyText, document };
@@ -98,13 +101,16 @@ const micros = (at: Date): bigint => BigInt(at.getTime()) * 1_000n;
 
 export type WrittenEvents = {
   readonly files: readonly { readonly table: string; readonly file: DataFile }[];
-  /** Of the events that were taken. */
+  /** Keys of the accepted events. */
   readonly keys: readonly (string | null)[];
-  /** Events that went to quarantine, by partition. */
+  /** Number of quarantined events, by partition. */
   readonly quarantined: ReadonlyMap<string, number>;
 };
 
-/** Writes events as one file of their table, and one of quarantine where some don't fit. Nothing is visible before a commit. */
+/**
+ * Writes one data file of valid events, and one of quarantined events if there are any. Neither is visible
+ * before a commit.
+ */
 export const writeEvents = async (
   lake: Lake,
   stream: string,

@@ -19,7 +19,7 @@ const isJsonContainer = (bytes: Buffer): boolean => {
   }
 };
 
-/** The JSON text of a framed payload, or why there is none. */
+/** Decodes a framed payload to JSON text, or returns the problem. */
 const unframe = async (
   bytes: Buffer,
   registry: SchemaRegistry | undefined,
@@ -45,7 +45,10 @@ const unframe = async (
 
 const hex = (key: Buffer): Buffer => Buffer.from(`0x${key.toString('hex')}`);
 
-/** A key as text. One that does not fit its format becomes hexadecimal, so no key sends an event to quarantine. */
+/**
+ * Decodes a key to text. A key that does not fit its format becomes hexadecimal, so a key never causes
+ * quarantine.
+ */
 const decodeKey = async (
   key: Buffer,
   format: KeyFormat,

@@ -3,7 +3,7 @@ import { IS_CONTROL, type KafkaRecord, type RecordsBatch } from '@platformatic/k
 /** A Kafka record with its offset and timestamp. */
 export type PositionedRecord = { readonly record: KafkaRecord; readonly offset: bigint; readonly at: Date };
 
-/** What a broker answers of one partition. */
+/** One partition's part of a fetch response. */
 export type FetchedPartition = {
   readonly records?: readonly RecordsBatch[] | null;
   readonly abortedTransactions:
@@ -11,18 +11,22 @@ export type FetchedPartition = {
     | null;
 };
 
-/** Bit of a batch's attributes: its records have the time of the broker, which is the batch's `maxTimestamp`. */
+/**
+ * Batch attribute bit for LogAppendTime: all records have the broker's time, which is the batch's
+ * `maxTimestamp`.
+ */
 const hasBrokerTime = 8;
 
 /** Type of the control record that ends an aborted transaction; the type follows two bytes of version in its key. */
 const abortMarker = 0;
 
 /**
- * The records of a fetched partition from `from` on, without markers and without what aborted transactions wrote; `next`
- * is the offset after the last batch.
+ * Returns a fetched partition's records from offset `from`, without control markers and aborted records.
+ * `next` is the offset after the last batch.
  *
- * The client leaves out aborted records only where their marker came in the same answer, so it is done here by the
- * protocol's own rule: from the offset at which the broker says that a producer's aborted transaction began, to its marker.
+ * The Kafka client drops aborted records only if their marker is in the same response. So this applies the
+ * protocol's rule itself: skip a producer's records from the reported start of its aborted transaction up to
+ * the abort marker.
  */
 export const committedRecords = (
   { records: batches, abortedTransactions }: FetchedPartition,
@@ -43,7 +47,7 @@ export const committedRecords = (
     if (aborting.has(batch.producerId)) continue;
     for (const record of batch.records) {
       const offset = batch.firstOffset + BigInt(record.offsetDelta);
-      // A batch is sent whole, also where the reading begins within it.
+      // The broker sends whole batches, even if the requested offset is inside one.
       if (offset < from) continue;
       const at =
         batch.attributes & hasBrokerTime ? batch.maxTimestamp : batch.firstTimestamp + record.timestampDelta;

@@ -7,19 +7,25 @@ import type { EventSource, PartitionProgress, StreamEvent } from './event-source
 import { decodeRecord } from './kafka-decoding.ts';
 import { committedRecords } from './kafka-records.ts';
 
-/** Most bytes of one answer, and of a partition in it: a busy partition leaves room for the others. */
+/**
+ * Max bytes per fetch response, and per partition in it, so that a busy partition leaves room for the others.
+ */
 const answerBytes = 8 * 1024 ** 2;
 const partitionBytes = 1024 ** 2;
 
 type Partition = { readonly name: string; readonly index: number; readonly leader: number };
 
-/** What this reading knows of a partition: the next offset, how far the broker has committed events, since when we know. */
+/**
+ * A partition's read state: next offset, last stable offset, the time up to which it has been read, and lost
+ * events.
+ */
 type Known = { next: bigint; end: bigint; readUntil: Date; lost: bigint };
 
 /**
- * A topic of Kafka, all partitions of it. It joins no consumer group: who reads is decided by the lease, and offsets are
- * kept where the events go. A partition's name has the topic's id, so that a topic that was made anew begins anew.
- * @throws Error naming topic and brokers
+ * Reads all partitions of a Kafka topic. It joins no consumer group: the lease selects the consumer, and
+ * offsets are committed with the events. Partition names include the topic id, so a recreated topic is read
+ * from the start.
+ * @throws Error naming the topic and brokers
  */
 export const openKafkaTopic = (
   source: KafkaTopic,
@@ -30,7 +36,7 @@ export const openKafkaTopic = (
   const connection = kafkaConnection(source, defined);
   const consumer = new Consumer({
     clientId: 'lastro-streams',
-    // Required, and never joined.
+    // The client requires a group id, but the group is never joined.
     groupId: 'lastro-streams',
     ...kafkaOptions(connection),
     autocreateTopics: false,
@@ -56,7 +62,7 @@ export const openKafkaTopic = (
     };
   };
 
-  /** Where partitions that this reading has not seen begin: retention may have removed what was to come next. */
+  /** Sets the start offsets of newly seen partitions, and counts the events that retention deleted unread. */
   const begin = async (
     added: readonly Partition[],
     positions: ReadonlyMap<string, string>,
@@ -92,7 +98,7 @@ export const openKafkaTopic = (
     const answer = await consumer.fetch({
       node,
       maxWaitTime: waitMs,
-      // The broker gathers small events until then: fewer answers, and larger ones.
+      // The broker waits for this many bytes or the max wait time, which gives fewer and larger responses.
       minBytes: partitionBytes,
       maxBytes: answerBytes,
       topics: [
@@ -114,7 +120,7 @@ export const openKafkaTopic = (
     return partitions.flatMap(({ name, index }) => {
       const state = known.get(name);
       if (!state) return [];
-      // A partition of which there is nothing new is left out of the answer.
+      // The response omits partitions without new data.
       const part = answered.get(index);
       const { records, next } = part ? committedRecords(part, state.next) : { records: [], next: state.next };
       state.next = next;

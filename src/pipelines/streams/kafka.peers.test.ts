@@ -31,7 +31,7 @@ const send = async (topic: string, from: number, to: number, partition?: number)
     value: JSON.stringify({ n: from + n }),
     ...(partition === undefined ? {} : { partition }),
   }));
-  // Its own each time: a producer remembers topics that are gone.
+  // Use a new producer each time, because a producer caches deleted topics.
   const producer = new Producer({
     clientId: 'test',
     bootstrapBrokers: [broker.address],
@@ -40,7 +40,8 @@ const send = async (topic: string, from: number, to: number, partition?: number)
     retries: 20,
     retryDelay: 100,
   });
-  // A send that fails for one partition, whose leader is not ready yet, is repeated for all of them.
+  // Wait for all partition leaders first. A send that fails for one partition is retried for all, creating
+  // duplicates.
   const consumer = new Consumer({ clientId: 'test', groupId: 'test', bootstrapBrokers: [broker.address] });
   await expect.poll(() => consumer.listOffsets({ topics: [topic] }), { timeout: 60_000 }).toBeDefined();
   await consumer.close();
@@ -48,7 +49,7 @@ const send = async (topic: string, from: number, to: number, partition?: number)
   await producer.close();
 };
 
-/** Follows the topic until so many more events are in the lake. */
+/** Consumes the topic until the expected number of new events is committed. */
 const take = async (topic: string, expected: number): Promise<void> => {
   const ended = new AbortController();
   let events = 0;
@@ -84,7 +85,7 @@ it('takes a topic that was made anew from its beginning', async () => {
     [0, 10],
     [10, 40],
   ] as const) {
-    // One partition: a sending that failed for one of two would be sent again for both.
+    // Use one partition: a send that failed for one of two would be retried for both.
     await admin.createTopics({ topics: ['again'], partitions: 1, replicas: 1 });
     await send('again', from, to);
     await take('again', to - from);

@@ -4,7 +4,10 @@ import { unpackRecord } from './kinesis-records.ts';
 const middle = 2n ** 127n;
 const whole = { first: 0n, last: 2n ** 128n - 1n };
 
-/** Events 1 to 3 with the keys a, b and a, the last with the hash 5: made by awslabs' aws_kinesis_agg 1.2.3. */
+/**
+ * An aggregated record made by awslabs' aws_kinesis_agg 1.2.3: events 1 to 3 with the keys a, b and a, the
+ * last with the explicit hash 5.
+ */
 const packed = Buffer.from(
   '84mawgoBYQoBYhIBNRoLCAAaB3sibiI6MX0aCwgBGgd7Im4iOjJ9Gg0IABAAGgd7Im4iOjN9fiOS2xl43eVIJQ6GVWTKmA==',
   'base64',

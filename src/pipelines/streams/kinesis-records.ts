@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto';
 
-/** What one record of Kinesis holds: an event, or several that Amazon's producer library packed together. */
+/** One event of a Kinesis record. A record has several if the Kinesis Producer Library aggregated them. */
 export type Unpacked = { readonly key: string; readonly data: Uint8Array };
 
-/** The part of all hashes that a shard has, both ends included. */
+/** A shard's hash key range, inclusive at both ends. */
 export type HashRange = { readonly first: bigint; readonly last: bigint };
 
-/** A packed record begins with it and ends with the MD5 of what is between, which is a message of protobuf. */
+/** Magic bytes of an aggregated record. They are followed by a protobuf message and its MD5. */
 const packedMark = Buffer.from([0xf3, 0x89, 0x9a, 0xc2]);
 
 const md5 = (bytes: Uint8Array | string): Buffer => createHash('md5').update(bytes).digest();
 
-/** The fields of a protobuf message by number: whole numbers, and bytes. */
+/** Parses the varint and length-delimited fields of a protobuf message. */
 const fieldsOf = (bytes: Buffer): [field: number, value: number | Buffer][] => {
   let at = 0;
   const number = (): number => {
@@ -36,9 +36,9 @@ const fieldsOf = (bytes: Buffer): [field: number, value: number | Buffer][] => {
 };
 
 /**
- * The events of a record, by the format that Amazon publishes for its producer library (aggregation-format.md). After a
- * split the library may pack an event for the shard that was: it notices, and sends it again. So what is not of the
- * shard's own hashes is left out, as Amazon's own readers do.
+ * De-aggregates a record in the Kinesis Producer Library's format (aggregation-format.md). After a shard
+ * split, the library may aggregate an event for the old shard, and then resends it. So events outside the
+ * shard's hash range are dropped, as in Amazon's own consumers.
  */
 export const unpackRecord = (key: string, data: Uint8Array, { first, last }: HashRange): Unpacked[] => {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);

@@ -16,13 +16,15 @@ import type { KinesisStream } from '../../platform/stream-settings.ts';
 import type { EventSource, PartitionProgress, StreamEvent } from './event-source.ts';
 import { unpackRecord } from './kinesis-records.ts';
 
-/** Shards that are read at once, each answering up to 10 MB: what one reading may take of memory. */
+/**
+ * Number of shards read concurrently. Each response can have 10 MB, so this bounds the memory of one read.
+ */
 const shardsAtOnce = 4;
 const readingBytes = 16 * 1024 ** 2;
 
 /**
- * How far a shard was read. `count` numbers its events, as Kinesis' own sequence numbers are too long for a column; children
- * go on with their parents' numbers, so that of one key a later event always has the greater one.
+ * A shard's read position. `count` numbers its events, because Kinesis sequence numbers are too long for a
+ * column. Child shards continue their parents' count, so a later event of a key always has a greater number.
  */
 type Place = {
   readonly count: bigint;
@@ -47,20 +49,20 @@ const parsePlace = (text: string): Place => {
   };
 };
 
-/** Where both parents are that a merge joined, or the one that was split. */
+/** Returns a shard's parent ids: two after a merge, one after a split. */
 const parentsOf = ({ ParentShardId, AdjacentParentShardId }: Shard): string[] =>
   [ParentShardId, AdjacentParentShardId].filter((id) => id !== undefined);
 
 /**
- * Of itself this client speaks HTTP/2, which goes by no proxy. A connection that hangs would hold the stream's lease, and
- * nobody else could read.
+ * Opens a Kinesis client over HTTP/1.1, since the default HTTP/2 handler ignores proxies. It has timeouts,
+ * because a hanging connection would hold the stream's lease and block other consumers.
  */
 export const openKinesisClient = (region: string): KinesisClient => {
   const requests = awsRequests({ requestTimeout: 30_000, socketTimeout: 30_000 });
   return new KinesisClient({ region, requestHandler: new NodeHttpHandler(requests) });
 };
 
-/** Lists a stream's shards, and reads no event. @throws what Kinesis answers */
+/** Lists a stream's shards without reading events. @throws any Kinesis error */
 export const probeKinesis = async ({ stream, region }: KinesisStream): Promise<void> => {
   const client = openKinesisClient(region);
   try {
@@ -73,10 +75,10 @@ export const probeKinesis = async ({ stream, region }: KinesisStream): Promise<v
 };
 
 /**
- * A stream of Kinesis, all shards of it, from the oldest event on. A shard that came of others is read after their ends, so
- * events of one key keep their order when shards are split and merged. A shard's name has the time at which the stream was
- * made: one that was made anew begins anew.
- * @throws Error naming stream and region
+ * Reads all shards of a Kinesis stream, from the oldest event. A child shard is read only after its parents,
+ * so events of one key stay in order across splits and merges. Shard names include the stream's creation
+ * time, so a recreated stream is read from the start.
+ * @throws Error naming the stream and region
  */
 export const openKinesisStream = (
   { stream, region }: KinesisStream,
@@ -103,7 +105,7 @@ export const openKinesisStream = (
 
   const nameOf = (shardId = ''): string => `${madeAt}/${shardId}`;
 
-  /** Takes up shards whose parents were read to their ends, or are past the stream's retention. */
+  /** Starts tracking the shards whose parents are fully read or have expired. */
   const takeUp = (positions: ReadonlyMap<string, string>): void => {
     const placeOf = (name: string): Place | undefined => {
       const kept = positions.get(name);
@@ -183,7 +185,8 @@ export const openKinesisStream = (
       state.readUntil = new Date(readUntilMs);
       return events;
     } catch (error) {
-      // Old by five minutes, or others read the shard too: its next turn goes on from the same place.
+      // The iterator expired (after five minutes) or the shard is throttled. The next read resumes at the
+      // same position.
       if (error instanceof ExpiredIteratorException) state.iterator = undefined;
       else if (!(error instanceof ProvisionedThroughputExceededException)) throw error;
       return [];
@@ -191,7 +194,7 @@ export const openKinesisStream = (
   };
 
   const read: EventSource['read'] = async (positions, waitMs) => {
-    // A shard takes five readings a second, from all who read it: what comes meanwhile comes together.
+    // A shard allows five reads per second across all consumers, so wait and fetch more events at once.
     await sleep(waitMs);
     if (madeAt === undefined) {
       const { StreamDescriptionSummary: summary } = await client.send(
@@ -200,7 +203,7 @@ export const openKinesisStream = (
       madeAt = summary?.StreamCreationTimestamp?.getTime() ?? 0;
       retentionMs = (summary?.RetentionPeriodHours ?? 24) * 3_600_000;
     }
-    // Shards are only added where others end.
+    // New shards appear only when others end, so list again only if an ended shard has no known child.
     const parents = new Set(shards.flatMap(parentsOf));
     const isWhole = shards.every(
       ({ ShardId = '' }) => !known.get(nameOf(ShardId))?.place.ended || parents.has(ShardId),

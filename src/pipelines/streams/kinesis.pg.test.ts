@@ -29,7 +29,7 @@ afterAll(async () => {
 
 const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 
-/** An event of each key, in turns, with a number that grows. */
+/** Publishes numbered events, cycling through the keys. */
 const put = async (StreamName: string, from: number, to: number): Promise<void> => {
   const Records = Array.from({ length: to - from }, (_, n) => ({
     PartitionKey: keys[(from + n) % keys.length],
@@ -38,7 +38,7 @@ const put = async (StreamName: string, from: number, to: number): Promise<void> 
   await kinesis.client.send(new PutRecordsCommand({ StreamName, Records }));
 };
 
-/** Follows the stream until so many more events are in the lake. */
+/** Consumes the stream until the expected number of new events is committed. */
 const take = async (stream: string, expected: number): Promise<void> => {
   const ended = new AbortController();
   let events = 0;
@@ -70,7 +70,7 @@ it('reads shards that others were split into, or merged to, after these: each ev
   await split(1, halfOf(1n));
   await put('cards', 120, 160);
   await take('cards', 120);
-  // Shard 4 is the upper half of shard 1, and lies beside shard 2.
+  // Shard 4 is the upper half of shard 1, and is adjacent to shard 2.
   await kinesis.client.send(
     new MergeShardsCommand({
       StreamName: 'cards',
@@ -107,7 +107,7 @@ it('takes a stream that was made anew from its beginning, and says which one is 
   await put('again', 0, 10);
   await take('again', 10);
   await kinesis.client.send(new DeleteStreamCommand({ StreamName: 'again' }));
-  // Its time of making has seconds.
+  // The stream's creation time has a resolution of one second.
   await sleep(1_100);
   await kinesis.createStream('again', 1);
   await put('again', 10, 30);

@@ -3,7 +3,10 @@ import type { StreamSetting } from '../../platform/stream-settings.ts';
 
 export type StreamGaugeDeps = GaugeDeps & { readonly streams: readonly StreamSetting[] };
 
-/** How far streams are behind, and what of them is not in their tables. Read from the database: also of a reader that died. */
+/**
+ * Registers gauges for stream lag, quarantined events and lost events. They are read from the database, so
+ * they work even if the consumer has died.
+ */
 export const watchStreams = (deps: StreamGaugeDeps): void => {
   const names = deps.streams.map(({ name }) => name);
   const gauge = (name: string, help: string, value: string, ofUnread: number): void =>
@@ -21,7 +24,7 @@ export const watchStreams = (deps: StreamGaugeDeps): void => {
   gauge(
     'lastro_stream_behind_seconds',
     'Ingestion lag of a stream: all events older than this are in the lake. Infinite before the first read.',
-    // Partitions that the last commit did not have are gone from the source.
+    // Ignore partitions missing from the last commit, since the source no longer has them.
     `greatest(0, extract(epoch FROM clock_timestamp() - min(read_until) FILTER (WHERE committed_at = last)))`,
     Number.POSITIVE_INFINITY,
   );

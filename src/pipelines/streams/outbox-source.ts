@@ -17,8 +17,8 @@ const partition = 'mensagens';
 const pageSize = 5_000;
 
 /**
- * The messages that the desk sends, as those who pull them get them (`readMessages`): in an order that no later commit
- * changes. Their key is what they are about; headers name message, type and area.
+ * Reads the order desk's outgoing messages as a stream, in the same stable order as `readMessages`. The key
+ * is the order's id; the headers carry the message id, type and area.
  */
 export const openOutbox = (db: Db, clock: () => Date): EventSource => ({
   read: async (positions, waitMs) => {

@@ -85,7 +85,7 @@ it('makes silver and gold of the events where they lie, by windows of the time a
     '2024-01-01T00:10:00Z',
     ['ana', '{"limite": 10.10, "canal": "app"}'],
     ['bia', '{"limite": 1}'],
-    // Of one commit the later event counts.
+    // Within one commit, the later event wins.
     ['bia', '{"limite": 12345678901234567890.1234567891}'],
     ['rui', '{"limite": "muito"}'],
   );

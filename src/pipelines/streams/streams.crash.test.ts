@@ -11,14 +11,14 @@ import { testDatabase } from '../../../test/services/postgres.ts';
 
 const program = fileURLToPath(new URL('../../../test/crash/stream-process.ts', import.meta.url));
 
-/** Readers that are killed. LASTRO_CRASH_SEEDS=0-19 kills twenty. */
+/** Range of consumers to kill. LASTRO_CRASH_SEEDS=0-19 kills twenty. */
 const [first = 0, last = 199] = (process.env['LASTRO_CRASH_SEEDS'] ?? '')
   .split('-')
   .filter(Boolean)
   .map(Number);
 const readers = last - first + 1;
 
-/** A worker reads all streams, so one that is killed takes as many readers with it, each elsewhere in its work. */
+/** A worker consumes all streams, so killing it interrupts up to ten consumers, each at a different point. */
 const topics = Array.from({ length: 10 }, (_, n) => `events_${n}`);
 
 it(`${readers} readers of a real Kafka are killed while events come: each event is in its table once`, async () => {
@@ -59,7 +59,7 @@ it(`${readers} readers of a real Kafka are killed while events come: each event 
     process.kill('SIGKILL');
     await once(process, 'exit');
   };
-  /** What the broker has: a producer that had no answer sends again. */
+  /** Counts the messages on the broker, which may include duplicates from producer retries. */
   const messagesOf = async (topic: string): Promise<number> => {
     const ends = (await consumer.listOffsets({ topics: [topic] })).get(topic) ?? [];
     return ends.reduce((sum, end) => sum + Number(end), 0);

@@ -23,7 +23,7 @@ afterAll(async () => {
 
 const at = new Date('2024-01-10T01:59:00Z');
 
-/** A partition with these documents. It gives two at a time, and ends the reading once it has given all. */
+/** A one-partition source that returns these documents two at a time, and calls `end` after the last. */
 const listSource = (documents: readonly (string | Uint8Array)[], end: () => void): EventSource => ({
   read: async (positions) => {
     const from = Number(positions.get('0') ?? 0);
@@ -44,7 +44,7 @@ const listSource = (documents: readonly (string | Uint8Array)[], end: () => void
   close: async () => {},
 });
 
-/** Follows until the list has ended. */
+/** Consumes the documents as a stream until all are read. */
 const follow = async (
   name: string,
   documents: readonly (string | Uint8Array)[],
@@ -174,7 +174,8 @@ it("takes the desk's own messages, in the order in which they were committed", a
     const untilTaken: EventSource = {
       ...source,
       read: async (positions) => {
-        // A message is told once every older transaction has ended, those of other tests on this server too.
+        // A message is visible only after all older transactions have ended, including those of other tests
+        // on this server.
         const read = await source.read(positions, 20);
         if (isTaken) ended.abort();
         isTaken ||= read.events.some(({ value }) => String(value).includes(last));

@@ -11,7 +11,7 @@ import type { EventSource } from './event-source.ts';
 import { type StreamGaugeDeps, watchStreams } from './metrics.ts';
 import { openOutbox } from './outbox-source.ts';
 
-/** How soon a stream is taken up again after an error, or after the process that read it has died. */
+/** Delay before a worker retries a stream after an error, or takes it over from a dead process. */
 const againMs = 10_000;
 
 export type StreamWorkDeps = StreamGaugeDeps & {
@@ -22,7 +22,10 @@ export type StreamWorkDeps = StreamGaugeDeps & {
   readonly kafka?: Connections['kafka'];
 };
 
-/** The clients of Kafka and Kinesis are loaded where they are used: each takes as long as the rest of a worker's start. */
+/**
+ * Opens a stream's source. The Kafka and Kinesis clients are imported lazily, since each would double a
+ * worker's startup time.
+ */
 const openSource = async (
   { db, clock, kafka }: StreamWorkDeps,
   source: StreamSetting['source'],
@@ -41,7 +44,7 @@ const openSource = async (
 export const probeKinesisStream = async (source: KinesisStream): Promise<void> =>
   (await import('./kinesis-source.ts')).probeKinesis(source);
 
-/** Follows every stream that no other worker follows, until `close`, which waits for the commits in hand. */
+/** Consumes every stream that no other worker has leased, until `close`, which waits for running commits. */
 export const workOnStreams = (deps: StreamWorkDeps): { close: () => Promise<void> } => {
   const { db, log, clock, streams, inCommit } = deps;
   if (streams.length === 0) return { close: async () => {} };
@@ -55,7 +58,7 @@ export const workOnStreams = (deps: StreamWorkDeps): { close: () => Promise<void
     return lake;
   });
   const keepFollowing = async ({ name, source }: StreamSetting): Promise<void> => {
-    // The same error every ten seconds is logged once.
+    // The last logged error, so that an error that repeats every ten seconds is logged once.
     let logged: string | undefined;
     const onCommit = (): void => {
       logged = undefined;

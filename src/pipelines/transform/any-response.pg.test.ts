@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type AnyResponses, openAnyResponses } from '../../../test/crash/any-response.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 
-// Whatever an API answers, the pipeline's next run works.
+// Whatever an API returns, the pipeline's next run must work.
 
 let answers: AnyResponses;
 beforeAll(async () => {
@@ -37,7 +37,7 @@ it('fields with names of our own, without a name, and with names that are one to
   expect(Object.values(row ?? {})).toHaveLength(13);
   expect(row).toMatchObject({ visto: 'd', campo: 'g', nome: 'h', acao: 'l', motivo__2fe2da: 'a' });
 
-  // A field keeps its column, whichever comes first later.
+  // A field keeps its column, even if the field order changes later.
   await answers.take(pipeline, '[{"id":2,"nome":"i","Nome":"h"}]');
   expect(await answers.rows('silver.nomes', 'id, nome')).toContainEqual({ id: '2', nome: 'h' });
 });
@@ -86,7 +86,7 @@ it('of a full list, a key with two different rows is taken from neither', async 
   expect(await reasons(pipeline)).toEqual(['linha  chave_repetida', 'linha  chave_repetida']);
 });
 
-// Fifty of each: any-response.crash.test.ts.
+// any-response.crash.test.ts runs 50 cases of each.
 it.each([false, true])('whatever JSON it is (full list: %s)', (full) => answers.surviveAll(full, 2));
 
 it('a full list whose columns are all key', () =>

@@ -9,12 +9,12 @@ import type { ReadDeps } from '../table-files.ts';
 /** A capture with its body. */
 export type Body = IndexedCapture & { readonly body: Uint8Array };
 
-/** Bodies in memory at once. */
+/** Max bytes of response bodies held in memory at once. */
 const groupBytes = 24 * 1024 * 1024;
 
 /**
- * The bodies of captures from bronze, a group at a time. Each distinct body of a request is read once for every
- * capture that has it: that it was seen again counts.
+ * Yields captures with their bodies from bronze, one group at a time. A repeated body is yielded for every
+ * capture that has it, because each observation matters for the merge.
  */
 export async function* bodiesOf(
   deps: ReadDeps,
@@ -45,7 +45,10 @@ const liveFiles = async (lake: Lake, pipeline: string): Promise<Set<string>> => 
   return new Set(table ? scanLocations(await planFiles(lake, table)) : []);
 };
 
-/** Captures by the files to look for them in: their own, or all, as one that is live no more was compacted. */
+/**
+ * Groups captures by the files to search: their own file if it is still live, otherwise (after compaction)
+ * all live files.
+ */
 const byPlaces = (
   captures: readonly IndexedCapture[],
   live: ReadonlySet<string>,
@@ -84,7 +87,7 @@ export const responseOf = async (
   return undefined;
 };
 
-/** Neighbours that fit into memory together; captures of one file stay together as far as that goes. */
+/** Splits captures into groups that fit in memory, keeping those of one file together if possible. */
 const groupsOf = (captures: readonly IndexedCapture[], live: ReadonlySet<string>): IndexedCapture[][] => {
   const groups: IndexedCapture[][] = [];
   let group: IndexedCapture[] = [];

@@ -13,15 +13,15 @@ import { dropLines, exposeAs, rejectedSql, type Tables } from './workspace.ts';
 
 type CheckDeps = SilverDeps & { readonly clock: () => Date };
 
-/** Checks that take single rows out, before the merge. The others look at silver as it would be. */
+/** Whether a check quarantines rows before the merge. All other checks run on the merged result. */
 const quarantines = ({ onFail }: Check): boolean => onFail === 'quarantine';
 
 const failingFile = ({ session }: CheckDeps): string =>
   join(session.folder, `failing-${randomUUID()}.ndjson`);
 
 /**
- * Runs the checks that quarantine on the new rows, and takes those that fail out of `lines` into `faults`.
- * Undefined: there are none.
+ * Runs the quarantine checks on the new rows, and moves failing rows from `lines` to `faults`. Returns
+ * undefined if there are no such checks.
  */
 export const quarantineByChecks = async (
   deps: CheckDeps,
@@ -59,7 +59,10 @@ export const quarantineByChecks = async (
   });
 };
 
-/** Runs the other checks on silver as it would be. Undefined: there are none, or nothing changed. */
+/**
+ * Runs the non-quarantine checks on the merged, uncommitted silver. Returns undefined if there are none or
+ * nothing changed.
+ */
 export const checkSilver = async (
   deps: CheckDeps,
   pipeline: Pipeline,
@@ -75,7 +78,8 @@ export const checkSilver = async (
     file: failingFile(deps),
   };
   const references = checks.flatMap((check) => (check.kind === 'reference' ? [check.table] : []));
-  // A check's own SQL is in DuckDB's dialect, and only here can silver's name stand for its uncommitted rows.
+  // SQL checks run locally: they use DuckDB's dialect, and only there can silver's name refer to its
+  // uncommitted rows.
   if (merged.remoteRows && !checks.some(({ kind }) => kind === 'sql') && !references.includes(table)) {
     await deps.lake.cluster?.publish(references);
     const { query, relation } = await merged.remoteRows();
@@ -86,7 +90,7 @@ export const checkSilver = async (
   );
 };
 
-/** @throws PipelineError a check that stops a run has failed, or could not be run */
+/** Enforces the blocking checks. @throws PipelineError if one failed or could not run */
 export const requireQuality = (pipeline: Pipeline, report: QualityReport): void => {
   const stopping = blockingResults(report);
   if (stopping.length > 0) {
@@ -99,11 +103,14 @@ export const requireQuality = (pipeline: Pipeline, report: QualityReport): void 
 const shown = ({ name, outcome, expected, found }: CheckResult): string =>
   `check "${name}" ${outcome === 'error' ? 'could not be run' : 'failed'}: expected ${expected}, found ${found ?? 'nothing'}`;
 
-/** What people should know of a report: checks that failed and let the run go on. */
+/** Returns a notice for each check of a report that did not pass. */
 export const qualityNotices = (report: QualityReport | undefined): string[] =>
   (report?.results ?? []).filter(({ outcome }) => outcome !== 'pass').map(shown);
 
-/** The tables that the checks name, as views of the session: silver as it would be, the others as they are. */
+/**
+ * Runs `work` with session views of the tables that the checks reference. Silver's view shows the merged,
+ * uncommitted rows.
+ */
 const withTables = async <T>(
   deps: CheckDeps,
   pipeline: Pipeline,
@@ -139,7 +146,7 @@ const tablesOf = async ({ session }: CheckDeps, { checks = [] }: Pipeline): Prom
   for (const check of checks) {
     if (check.kind === 'reference') names.add(check.table);
     if (check.kind !== 'sql') continue;
-    // A check whose SQL can't be read is an error among the results: the run says so.
+    // Ignore parse errors here; running the check reports them as an `error` result.
     const parsed = await parseStatement(session.connection, check.sql).catch(() => undefined);
     for (const { namespace, table } of parsed?.tables ?? []) names.add(`${namespace}.${table}`);
   }

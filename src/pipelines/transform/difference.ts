@@ -8,9 +8,9 @@ export type Difference = Awaited<ReturnType<typeof differenceOf>>;
 const examplesOfEach = 5;
 
 /**
- * Compares two relations. Columns that only one of them has count as null in the other. `ignored` columns (when a row was
- * first seen) make no difference.
- * @throws PipelineError a key is there twice
+ * Compares two relations by key. A column that one side lacks counts as null there. `ignored` columns (such
+ * as when a row was first seen) are not compared.
+ * @throws PipelineError if a key is duplicated
  */
 export const differenceOf = async (
   session: DuckSession,
@@ -28,7 +28,7 @@ export const differenceOf = async (
   const now = await columnsOf(after);
   const old = before === undefined ? [] : await columnsOf(before);
   const columns = [...new Set([...key, ...now, ...old])].filter((name) => !ignored.includes(name));
-  // As text: a column may be of another type in each.
+  // Compare as text, since a column's type may differ between the two sides.
   const asText = (relation: string, own: readonly string[]): string => {
     const values = columns.map(
       (name) => `${own.includes(name) ? quoteName(name) : 'NULL'}::VARCHAR AS ${quoteName(name)}`,
@@ -54,7 +54,8 @@ export const differenceOf = async (
     changed: updated,
     removed: deleted,
     same: (await count(session, after)) - inserted - updated,
-    // A few of each: the key, and for changed rows the columns that differ, before and after.
+    // A few examples of each kind. A changed row shows its key and the old and new values of the changed
+    // columns.
     examples: {
       added: await examplesOf('insert'),
       changed: await examplesOf('update'),
@@ -66,7 +67,9 @@ export const differenceOf = async (
 const rowIn = (json: unknown): RowObject | undefined =>
   typeof json === 'string' ? (JSON.parse(json) as RowObject) : undefined;
 
-/** All values of a row that comes or goes; of a changed one the key, and what differs. */
+/**
+ * Formats an example: all values of an added or removed row, or the key and changed values of an updated one.
+ */
 const shownRow = (
   before: RowObject | undefined,
   after: RowObject | undefined,

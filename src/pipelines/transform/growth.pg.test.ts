@@ -29,7 +29,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** More than a merge rewrites. */
+/** A row count above which a merge writes delete files instead of rewriting the data file. */
 const large = 21_000;
 const load = (rows: number) => Array.from({ length: rows }, (_, id) => record(id));
 const byMonth = { silver: { partition: { column: 'dia', by: 'month' } } } as Partial<PipelineDeclaration>;
@@ -105,7 +105,7 @@ it('touches only the files that hold a changed key, and writes no delete file fo
   const table = changingTable(fixture, 'meses', byMonth);
   await table.take(load(300));
   const before = (await filesOf('silver.meses')).map(({ path }) => path);
-  // The lowest and a high key of one month, and a row of another month that repeats itself.
+  // Change the lowest key and a high key of one month, and resend an unchanged row of another month.
   await table.take([record(0, 'b'), record(297, 'b'), record(100)]);
   expect((await filesOf('silver.meses')).filter(({ path }) => before.includes(path))).toHaveLength(2);
   await table.expectRight();

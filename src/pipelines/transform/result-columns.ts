@@ -5,7 +5,10 @@ import { allRows } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { ResultColumn } from './silver-tables.ts';
 
-/** Columns of a SELECT, in the types of the lake. @throws ExpectedError the SELECT is wrong, or a column's type has no place */
+/**
+ * Returns a SELECT's columns with their Iceberg types. @throws ExpectedError if the SQL is invalid or a type
+ * is unsupported
+ */
 export const resultColumns = async (
   connection: DuckDBConnection,
   select: string,

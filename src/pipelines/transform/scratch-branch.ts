@@ -18,35 +18,39 @@ import type { PipelineDeps } from '../types.ts';
 import { exposeAs } from './workspace.ts';
 
 /**
- * How old a scratch branch may become: longer than any plan takes. One that is older was left by a plan that was killed;
- * the next plan of its table, or the expiry of snapshots by any engine, drops it.
+ * Max age of a scratch branch, longer than any plan takes. An older branch was left by a killed plan, and is
+ * dropped by the table's next plan or by any engine's snapshot expiry.
  */
 export const scratchMaxAgeMs = 6 * hourMs;
 
-/** A table as a plan would leave it. */
+/** The proposed new content of a table in a plan. */
 export type Proposed = {
   readonly name: string;
   /** The rows, as a SELECT of the session. */
   readonly select: string;
-  /** What the table's columns would go through. @throws the error that a run would end with */
+  /** Returns the schema changes that the table would need. @throws the error with which a run would fail */
   readonly schema: (table: Table) => readonly SchemaChange[];
 };
 
 export type Scratch = {
   /**
-   * Puts the rows on a scratch branch of the table, and gives both states as relations; no `before`: there is no such
-   * table yet, and the rows stay in the session. Later views see the rows that were put.
+   * Writes the rows to a scratch branch of the table, and returns the old and new states as relations. If the
+   * table does not exist yet, `before` is undefined and the rows stay in the session. Later views see the new
+   * rows.
    */
   readonly put: (proposed: Proposed) => Promise<{ before: string | undefined; after: string }>;
-  /** Makes views of tables under their names, scratch or as they are. False: one of them is not there. */
+  /**
+   * Creates session views of the tables, using scratch rows if there are any. Returns false if a table does
+   * not exist.
+   */
   readonly view: (names: readonly string[]) => Promise<boolean>;
   /** Drops the branches. */
   readonly close: () => Promise<void>;
 };
 
 /**
- * Scratch branches for one plan: what a changed model makes of the rows is committed to branches of the tables, where it
- * is what a run would commit, and where any engine can read it. The tables themselves are not touched.
+ * Opens the scratch branches of one plan. A changed model's rows are committed to branches exactly as a run
+ * would commit them, and any engine can read them there. The main branches are not changed.
  */
 export const openScratch = (deps: PipelineDeps, session: DuckSession): Scratch => {
   const { lake, failpoint } = deps;
@@ -102,7 +106,7 @@ export const openScratch = (deps: PipelineDeps, session: DuckSession): Scratch =
       held.dispose();
       await failpoint?.('before-drop');
       for (const name of branched) {
-        // The plan is made, or failed for a reason of its own: a branch that can't be dropped now is dropped by its age.
+        // A failed drop must not fail the plan or hide its error. The branch expires by age instead.
         await dropBranch(lake, name, branch).catch((error: unknown) => {
           deps.notice?.(`${name}: could not drop branch ${branch}; it expires after 6 h: ${String(error)}`);
         });

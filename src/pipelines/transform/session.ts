@@ -4,11 +4,11 @@ import type { PipelineDeps } from '../types.ts';
 
 type SessionDeps = Pick<PipelineDeps, 'stagingFolder'> & Partial<Pick<PipelineDeps, 'lake'>>;
 
-/** DuckDB of one run: bounded, with its own folder. */
+/** Runs `work` with a DuckDB session that has resource limits and its own temporary folder. */
 export const withSession = <T>(deps: SessionDeps, work: (session: DuckSession) => Promise<T>): Promise<T> =>
   withLazySession(deps, async (session) => work(await session()));
 
-/** A session that is opened when it is first asked for: most runs find nothing new and never do. */
+/** A session that is opened on first use. Most runs find nothing new and never need one. */
 export type LazySession = () => Promise<DuckSession>;
 
 export const withLazySession = async <T>(

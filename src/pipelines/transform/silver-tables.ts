@@ -31,14 +31,14 @@ export type ResultColumn = {
   readonly doc?: string | undefined;
 };
 
-/** `silver.bcb_sgs`: the newest version of every row. */
+/** Returns the name of the table with the newest version of every row, such as `silver.bcb_sgs`. */
 export const silverTable = (pipeline: string): string => `silver.${pipeline}`;
-/** Versions that were replaced or removed, each with when it held. */
+/** Returns the name of the table of replaced and removed versions, with their validity periods. */
 export const historyTable = (pipeline: string): string => `silver.${pipeline}_historico`;
-/** Rows and values that broke the contract or a check. */
+/** Returns the name of the table of rows and values that violated the contract or a check. */
 export const quarantineTable = (pipeline: string): string => `silver.${pipeline}_quarentena`;
 
-/** Columns that every silver table has behind its own. */
+/** Tracking columns that follow the declared columns in every silver table. */
 export const trackColumns: TableDefinition['columns'] = [
   { name: 'valido_desde', type: 'timestamptz', required: true, doc: 'When this version was first seen' },
   {
@@ -151,7 +151,10 @@ const looksLike =
 const partitioningOf = ({ silver: { partition } }: Pipeline): PartitionBy[] =>
   partition ? [{ column: partition.column, transform: partition.by }] : [];
 
-/** The table as it will be with these columns and the declared partitioning, and the changes that its commit must make. @throws ContractError as `changesFor` */
+/**
+ * Returns the table with these columns and the declared partitioning, and the schema changes that its commit
+ * must make. @throws ContractError as `changesFor`
+ */
 const prepareTable = async (
   lake: Lake,
   name: string,
@@ -179,7 +182,10 @@ const prepareTable = async (
   return { table: withSchemaChanges(table, schema), schema };
 };
 
-/** The history, quarantine, change and bronze tables follow this declaration. @throws ContractError */
+/**
+ * Declares silver's personal columns. The history, quarantine, change and bronze tables inherit them. @throws
+ * ContractError
+ */
 const withPersonal = (
   lake: Lake,
   { name, personal = {}, silver }: Pipeline,
@@ -241,7 +247,7 @@ export const silverChanges = (
   return [...now, ...withRows];
 };
 
-/** The three tables of a pipeline's silver. */
+/** Creates or updates a pipeline's silver, history and quarantine tables. */
 export const ensureSilver = async (
   lake: Lake,
   pipeline: Pipeline,
@@ -261,7 +267,7 @@ export const ensureSilver = async (
   const quarantine = await prepareTable(lake, quarantineTable(pipeline.name), pipeline, {
     columns: quarantineColumns,
   });
-  // The declaration may load the table again, without the columns that are still to be committed.
+  // `withPersonal` may reload the table, so reapply the uncommitted schema changes.
   const declared = withSchemaChanges(await withPersonal(lake, pipeline, current.table), current.schema);
   const isHistory = ({ table }: Change): boolean => table === history.table;
   return {

@@ -28,7 +28,7 @@ import { checkSilver, qualityNotices, quarantineByChecks, requireQuality } from 
 import { ensureSilver, silverTable } from './silver-tables.ts';
 import { clearWorkspace } from './workspace.ts';
 
-/** An answer says success, and has less than there must be. */
+/** A successful response has fewer records than `silver.expects` requires. */
 export class ExpectationError extends PipelineError {
   constructor(message: string) {
     super(message);
@@ -65,7 +65,7 @@ export const mergeSilver = async (
       await requireSlices(deps, pipeline, suspects);
     }
     suspects = waiting;
-    // Small files are joined at any time.
+    // Retry on conflicts, because a compaction may commit at any time.
     return await retryConflicts(() =>
       merge(deps, request, waiting, false).catch((error: unknown) => {
         if (error instanceof LateVersionError) return merge(deps, request, waiting, true);
@@ -108,8 +108,8 @@ const requireExpected = async (
 };
 
 /**
- * A slice of a full list that is empty, or has lost most of its rows since the list before, would delete them, however
- * whole the rest is. @throws PipelineError
+ * Applies the snapshot guard to each slice of a full list. A slice that is empty or has lost most of its rows
+ * would delete them, even if the other slices are complete. @throws PipelineError
  */
 const requireSlices = async (
   { pool }: PipelineDeps,
@@ -125,7 +125,7 @@ const requireSlices = async (
          SELECT set_id FROM pipeline_sets WHERE pipeline = $1 AND state = 'merged' AND completed_at < $3
          ORDER BY completed_at DESC LIMIT 1))
        GROUP BY 1 ORDER BY 1`,
-      // The children of one parent may all go with it.
+      // Ignore the parent's slice values, since all children of a parent may legitimately disappear with it.
       [name, setId, completedAt, Object.keys((source.kind === 'http' && source.parent?.slice) || {})],
     );
     for (const { slice, ...counts } of rows)
@@ -196,7 +196,9 @@ const merge = async (
   });
 };
 
-/** Silver as it would be, with the results of the checks: those of single rows, then those of tables. */
+/**
+ * The merged, uncommitted silver, with the results of the row-level checks and then the table-level checks.
+ */
 export type Proposal = {
   readonly merged: MergedSilver;
   readonly checks: readonly QualityReport[];
@@ -204,8 +206,9 @@ export type Proposal = {
 };
 
 /**
- * Works out silver as it would be, and applies the contract, the guard of full lists, the budget and the checks to it:
- * what a plan shows and what a run commits are one decision. Checks that stop are for the caller (`requireQuality`).
+ * Computes the merged silver without committing it, and applies the contract, the snapshot guard, the budget
+ * and the checks. Plans and runs both use it, so they agree. The caller enforces blocking checks
+ * (`requireQuality`).
  * @throws PipelineError
  */
 export const withProposal = async <T>(
@@ -234,8 +237,8 @@ export const withProposal = async <T>(
 };
 
 /**
- * Whatever else an answer brings must not stop the windows after it. What the system and PostgreSQL report has a code, and
- * is no fault of the answer.
+ * Converts unexpected errors caused by a response to PipelineError, so that it cannot block later windows.
+ * System and PostgreSQL errors, which have a `code`, are rethrown.
  */
 const understood = async <T>(pipeline: Pipeline, step: () => Promise<T>): Promise<T> => {
   try {
@@ -244,7 +247,7 @@ const understood = async <T>(pipeline: Pipeline, step: () => Promise<T>): Promis
     if (expectedError(error) || (error instanceof Error && 'code' in error)) throw error;
     const [reason = ''] = messageOf(error).split('\n');
     if (/^(Out of Memory|IO) Error/.test(reason)) {
-      // The answers stay in bronze and wait: asking the source again would not help.
+      // Not a PipelineError, so the responses stay pending in bronze: refetching them would not help.
       throw new ExpectedError(
         `${pipeline.name}: ${reason}; raise LAKE_MEMORY or LAKE_SPILL and run again`,
         1,
@@ -258,7 +261,7 @@ const understood = async <T>(pipeline: Pipeline, step: () => Promise<T>): Promis
   }
 };
 
-/** The checks' results, as files that no table shows yet. */
+/** Writes the check results as uncommitted data files. */
 const stageReports = async (
   { lake, session }: SilverDeps,
   { pipeline, run }: MergeSilverRequest,
@@ -272,7 +275,10 @@ const stageReports = async (
   return staged;
 };
 
-/** A run that a check stops commits nothing but what the checks found: failing rows are kept, all of them. */
+/**
+ * Enforces the blocking checks. On failure it commits only the check results and all failing rows, then
+ * rethrows.
+ */
 const requireGood = async (
   deps: PipelineDeps,
   { pipeline, run }: MergeSilverRequest,
@@ -294,8 +300,8 @@ const hashInputs = (bodies: readonly string[]): string =>
   createHash('sha256').update(bodies.toSorted().join(' ')).digest('hex').slice(0, 32);
 
 /**
- * Whether every answer only repeats one that is in silver, and silver has not changed since that was last seen: then
- * its rows won then and would win again, and nothing has to be read.
+ * Whether every response repeats one that is already merged, and silver has not changed since that one was
+ * fetched. The merge would then change nothing and can be skipped.
  */
 const saysNothingNew = async (
   { pool }: PipelineDeps,
@@ -315,7 +321,10 @@ const saysNothingNew = async (
   return found.rowCount === 0;
 };
 
-/** A full list can shrink while its remaining pages stay the same, if only a header said that more followed. */
+/**
+ * Whether a full list lacks pages that an earlier one had. It can shrink with its remaining bodies unchanged,
+ * if only a header announced more pages.
+ */
 const lacksPages = async (
   { pool }: PipelineDeps,
   { name, windows }: Pipeline,
@@ -354,8 +363,8 @@ const budgetNotices = async (
 };
 
 /**
- * What a full snapshot has inserted, updated and deleted, as a table of changes. Silver that is made anew has no changes:
- * they were recorded when they were first seen.
+ * Stages a full snapshot's inserts, updates and deletes for the changes table. A rebuild stages none, since
+ * they were recorded when first seen.
  */
 const stageSnapshotChanges = async (
   tools: SilverDeps,

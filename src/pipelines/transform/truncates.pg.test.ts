@@ -3,7 +3,7 @@ import { newTruncated, truncatesAgree } from '../../../test/crash/pipeline-trunc
 import { definePipeline } from '../definition/define.ts';
 
 describe('a record that says that all rows are gone', () => {
-  // Forty logs: pipelines.crash.test.ts.
+  // pipelines.crash.test.ts runs 40 generated logs.
   it('deletes what was there before it, with history, whether silver is merged or made anew', () =>
     truncatesAgree(1));
 

@@ -22,8 +22,8 @@ export type Relation<What extends string> = string & { readonly [holds]: What };
  */
 export type Workspace = {
   /**
-   * `capture` (an index), `captura_id`, `_set` and `_seen_at` of each capture. Equal ones share a `response` (an index),
-   * which was typed once, in `batch`, as the capture `typed_as`.
+   * One row per capture: `capture` (an index), `captura_id`, `_set` and `_seen_at`. Identical captures share
+   * a `response` (an index), which was typed once, in `batch`, as the capture `typed_as`.
    */
   readonly captures: Relation<'captures'>;
   /**
@@ -31,15 +31,18 @@ export type Workspace = {
    * `_registro` (its id in its response), `_line` (its id in its capture) and `_copy` (it was typed as another capture).
    */
   readonly typed: Relation<'typed'>;
-  /** Rows of `Fault`. */
+  /** The validation errors, as rows of `Fault`. */
   readonly faults: Relation<'faults'>;
-  /** Silver's rows as they were seen: as `typed`, with `_deletes` (its key) in place of `_outcome`. */
+  /**
+   * The observed silver rows: like `typed`, but with `_deletes` (the row deletes its key) instead of
+   * `_outcome`.
+   */
   readonly selected: Relation<'selected'>;
   /** `selected` without `dropped`. */
   readonly lines: Relation<'lines'>;
-  /** The `_line` of lines that were quarantined or outranked. */
+  /** The `_line` ids of lines that were quarantined or superseded by a newer version. */
   readonly dropped: Relation<'dropped'>;
-  /** Instants at which a source said that all its rows are gone: `_seen_at` and the columns of `newest`. */
+  /** The source's truncate events: `_seen_at` and the columns of `newest`. */
   readonly emptied: Relation<'emptied'>;
 };
 
@@ -122,11 +125,11 @@ export const clearWorkspace = async (session: DuckSession): Promise<void> => {
   await rm(folderOf(session), { recursive: true, force: true });
 };
 
-/** Rows of what may stand behind FROM. */
+/** Counts the rows of a relation. */
 export const count = async ({ connection }: DuckSession, from: string): Promise<number> =>
   Number((await allRows(connection, `SELECT count(*) AS n FROM ${from}`))[0]?.['n'] ?? 0);
 
-/** Rows of what may stand behind FROM, for each condition: one look for all. */
+/** Counts the rows of a relation that match each condition, in one scan. */
 export const countEach = async <Name extends string>(
   { connection }: DuckSession,
   from: string,
@@ -150,7 +153,7 @@ const chunkRows = 2_048;
 
 type StagedValue = string | number | bigint | null | ReturnType<typeof timestampTZValue>;
 
-/** A table that is filled row by row: gathers them in columns and hands them to DuckDB by the chunk. */
+/** Creates a table to fill row by row. Rows are buffered by column and appended to DuckDB in chunks. */
 export const openStage = async <What extends string>(
   { connection }: DuckSession,
   what: What,

@@ -18,7 +18,10 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** Each page is a group of its own. The new fields of the first two want the same column, and the third has a bad value. */
+/**
+ * Each page forms its own group. The new fields of the first two map to the same column name, and the third
+ * has an invalid value.
+ */
 const pages = [
   [{ id: 1, nomeSocial: 'a' }],
   [{ id: 2, nome_social: 'b' }],

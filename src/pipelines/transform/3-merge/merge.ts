@@ -5,16 +5,16 @@ import type { Lines } from '../2-select/lines.ts';
 import type { SilverTables } from '../silver-tables.ts';
 import type { Relation } from '../workspace.ts';
 
-/** What is merged into silver. */
+/** The input of a merge into silver. */
 export type MergeInput = Pick<Lines, 'lines' | 'dropped' | 'typed' | 'captures' | 'batches' | 'columns'> & {
   /** The keys that had several lines. */
   readonly repeatedKeys: Relation<'repeated_keys'>;
-  /** `lines` with their place among their key's versions (see `orderLines`). */
+  /** `lines` with their rank among the versions of their key (see `orderLines`). */
   readonly ordered: Relation<'ordered'>;
   readonly absences: Absences | undefined;
   /** Starts from nothing instead of silver's present rows. */
   readonly rebuild: boolean;
-  /** The tables get exactly `columns`. Only with `rebuild`. */
+  /** If true, the tables get exactly `columns`. Requires `rebuild`. */
   readonly reshape: boolean;
 };
 

@@ -33,8 +33,9 @@ const versionColumns: Columns = [
 const namesOf = (columns: Columns): string[] => columns.map(({ name }) => name);
 
 /**
- * Merges on Trino or Athena. This process uploads the typed lines and reads no row of silver. The cluster applies the merge
- * to a twin of the table, and the files by which the twin then differs are what Lastro commits.
+ * Merges on Trino or Athena. This process uploads the typed lines and reads no silver rows. The cluster
+ * applies the merge to a twin (a scratch copy) of the table, and Lastro commits the files in which the twin
+ * then differs.
  */
 export const mergeOnCluster = async (
   deps: ReadDeps & { readonly signal?: AbortSignal | undefined },

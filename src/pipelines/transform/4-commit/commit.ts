@@ -17,13 +17,16 @@ export type MergeSilverRequest = {
   readonly session: LazySession;
   readonly run: LeasedRun;
   readonly report: RunReport;
-  /** Makes silver anew from all of bronze, whether or not its code changed. */
+  /** Rebuilds silver from all of bronze, even if its code is unchanged. */
   readonly rebuild?: boolean;
-  /** More windows follow in this run: if these answers require a rebuild, they wait, and one rebuild takes them all. */
+  /**
+   * True if more windows follow in this run. Responses that need a rebuild then wait, so that one rebuild
+   * covers them all.
+   */
   readonly mayDefer?: boolean;
 };
 
-/** The capture sets that a commit merges, what silver has seen with them, and what the run did. */
+/** The capture sets that a commit merges, the resulting silver state, and the run's counts. */
 export type MergedSets = {
   readonly waiting: readonly CaptureSet[];
   readonly inputHash: string;
@@ -31,7 +34,7 @@ export type MergedSets = {
   readonly report: RunReport;
 };
 
-/** What a merge has written: in the store, but in no table yet. */
+/** The output of a merge: files that are stored but not yet committed. */
 export type StagedMerge = {
   readonly changes: readonly Change[];
   readonly quarantine: WrittenQuarantine;
@@ -39,8 +42,8 @@ export type StagedMerge = {
 };
 
 /**
- * The commit point of silver: the rows, their history, the quarantine, the sets, the windows with their watermark, the
- * run and the marks on gold become visible together, or none of them does. `merge` undefined: the answers say nothing new.
+ * Commits silver atomically: rows, history, quarantine, capture sets, windows with their watermark, the run's
+ * record and gold's stale marks. `merge` is undefined if the responses contain nothing new.
  */
 export const commitSilver = (
   deps: PipelineDeps,
@@ -78,7 +81,7 @@ const snapshotsOf = async (
   return snapshots;
 };
 
-/** The window of a set is done. One whose run died before is done by this one. */
+/** Marks a set's window as done in the ledger, even if the run that captured it has died. */
 const closeWindow = async (
   tx: Tx,
   pipeline: string,
@@ -91,7 +94,7 @@ const closeWindow = async (
   );
   if (!interval) return;
   const { id, state } = interval;
-  // Asked again: the ledger is moved only now, so that a failed repetition leaves the window as it was, done.
+  // A reloaded window is reopened only now, so that a failed reload leaves it marked done.
   if (state === 'done')
     await ledger.reopen(tx, { id, fence, to: 'planned', reason: `refetched by ${runId}` });
   if (state === 'hole') await ledger.refill(tx, { id, reason: runId });

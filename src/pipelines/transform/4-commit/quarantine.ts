@@ -15,10 +15,13 @@ import { withSession } from '../session.ts';
 import { quarantineTable } from '../silver-tables.ts';
 import { count } from '../workspace.ts';
 
-/** Quarantine of a run, in the store but in no table yet. */
+/** A run's quarantine files, stored but not yet committed. */
 export type WrittenQuarantine = {
   readonly add: readonly DataFile[];
-  /** Ids whose fault is gone, and ids that are at fault (again). Only of a rebuild, which sees every record. */
+  /**
+   * Ids of the entries that are now valid (found only by a rebuild, which sees every record), and of those
+   * that are invalid.
+   */
   readonly replayed: readonly string[];
   readonly faulty: readonly string[];
 };
@@ -26,8 +29,8 @@ export type WrittenQuarantine = {
 const idSql = `'q_' || left(sha256(concat_ws('|', l.registro, coalesce(v.field, ''), v.reason)), 24)`;
 
 /**
- * Writes the faults of a merge as rows of the quarantine, each with its record as it came. A fault of a record that
- * is there already is not kept twice, however often the API repeats it.
+ * Writes a merge's validation errors as quarantine rows, each with its original record. An error that is
+ * already stored is not added again, however often the API repeats the record.
  */
 export const writeQuarantine = async (
   deps: SilverDeps,
@@ -59,7 +62,7 @@ export const writeQuarantine = async (
   });
 };
 
-/** `raw_records`: the records at fault as they came. Only their answers are read again. */
+/** Fills `raw_records` with the original invalid records, rereading only the responses that contain them. */
 const stageRecords = async (
   deps: SilverDeps,
   pipeline: Pipeline,
@@ -103,7 +106,10 @@ const withoutFields = (record: unknown, paths: readonly string[]): unknown => {
   return Object.fromEntries(kept.map(([name, value]) => [name, withoutFields(value, below(name))]));
 };
 
-/** The quarantine's rows as a relation of the session, for as long as `work` lasts; undefined where there is no table. */
+/**
+ * Runs `work` with the quarantine table as a relation of the session, or with undefined if the table does not
+ * exist.
+ */
 export const withQuarantine = async <T>(
   deps: ReadDeps,
   { name }: Pipeline,
@@ -115,7 +121,7 @@ export const withQuarantine = async <T>(
   return await work(rows.relation);
 };
 
-/** How many rows and values are in quarantine that no later run took. */
+/** Counts the quarantined rows and values that no later run has accepted. */
 export const countQuarantine = (deps: PipelineDeps, pipeline: Pipeline): Promise<number> =>
   withSession(deps, async (session) => {
     const total = await withQuarantine({ ...deps, session }, pipeline, async (relation) =>
