@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { crashSeed, failpoints, killedRun } from '../../test/crash/consolidate-crash.ts';
 
-describe('killed at any named point and run again', () => {
+describe('consolidation crash recovery', () => {
   it.each(Array.from({ length: 200 }, (_, seed) => seed))(
-    'seed %i: the same tables, no orphan after cleaning, each feedback once',
+    'seed %i: produces the same tables after crashes, with no orphan files and each feedback message sent once',
     async (seed) => {
       const { calm, stormy, feedback } = await crashSeed(seed);
       expect(stormy).toEqual(calm);
@@ -12,7 +12,7 @@ describe('killed at any named point and run again', () => {
   );
 
   it.each(failpoints.flatMap((point) => [1, 2].map((nth) => ({ point, nth }))))(
-    'a process killed with SIGKILL $point, time $nth',
+    'recovers from a SIGKILL at $point, occurrence $nth',
     async ({ point, nth }) => {
       const { calm, stormy, feedback, killed } = await killedRun(7, point, nth);
       // `before-feedback` is reached only once per run.

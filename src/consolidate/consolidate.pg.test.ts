@@ -92,14 +92,14 @@ describe('formats', () => {
     );
   });
 
-  it('does so for a fifth of JSONTestSuite', async ({ skip }) => {
+  it('stores or quarantines every fifth file of JSONTestSuite as expected', async ({ skip }) => {
     const suite = testData('json/JSONTestSuite/test_parsing');
     if (suite.skip) skip(suite.skip);
     const names = readdirSync(suite.path).filter((_, at) => at % 5 === 0);
     await expectRowsAndQuarantine(new Map(names.map((name) => [name, readFileSync(join(suite.path, name))])));
   });
 
-  it('reads lines, gzip and pretty-printed documents of any name, and keeps the bytes of what is broken or too large', async () => {
+  it('reads NDJSON, gzip and pretty-printed files with any name, and quarantines the bytes of broken or oversized input', async () => {
     const bad = Buffer.from([0x7b, 0x22, 0xff, 0x00, 0x0a, 0x01, 0x22]);
     const textOf = (length: number): string => JSON.stringify({ text: 'x'.repeat(length) });
     const files = {
@@ -157,7 +157,7 @@ describe('formats', () => {
     expect(kept).toMatchObject({ fault_at: 2n, raw_bytes: 7n });
   });
 
-  it('reads a file of lines that is too large to be held whole', async () => {
+  it('streams an NDJSON file that is too large to load into memory', async () => {
     const lines = Array.from({ length: 3_000 }, (_, n) => JSON.stringify({ n, text: 'x'.repeat(50) }));
     const text = [...lines, `"${'y'.repeat(200_000)}"`, '{"n":', '{"last":true}'].join('\n');
     await fixture.put('large.jsonl', text);
@@ -171,8 +171,8 @@ describe('formats', () => {
   });
 });
 
-describe('links', () => {
-  it('reads nothing outside the source, though a file or a folder is swapped for a link after it was listed', async () => {
+describe('symbolic links', () => {
+  it('reads nothing outside the source when a listed file or folder is replaced with a symlink', async () => {
     const outside = join(fixture.folder, 'outside');
     await mkdir(outside);
     await writeFile(join(outside, 'a.json'), '"secret"');
@@ -202,8 +202,8 @@ describe('links', () => {
   });
 });
 
-describe('nothing twice', () => {
-  it('changes nothing when it runs again, and takes only what is new, also where another engine added a column', async () => {
+describe('deduplication', () => {
+  it('ingests only new files on a rerun, even after another engine added a column', async () => {
     await fixture.put('a.json', '{"a":1}');
     // Identical documents in different objects are both kept unless they share a Kafka offset.
     await fixture.put('equal.json', '{"a":1}');
@@ -232,7 +232,7 @@ describe('nothing twice', () => {
     expect(await documents()).toEqual(['{"a":1}', '{"a":1}', '{"c":1}']);
   });
 
-  it('takes of a file that was written again, that grows or was read half written, only what is new', async () => {
+  it('ingests only the new documents of a file that was overwritten, appended to or read half-written', async () => {
     await fixture.put('same.json', '{"s":1}');
     await fixture.put('other.json', '{"o":1}');
     await fixture.put('log.ndjson', '{"n":1}\n{"n":1}\n{"n":2}\n{"n":');
@@ -250,7 +250,7 @@ describe('nothing twice', () => {
     );
   });
 
-  it('drops exact duplicates by offset within a batch, a run and across runs, keeps and reports other content', async () => {
+  it('drops exact duplicates by offset within and across batches and runs, and keeps and reports conflicting content', async () => {
     await fixture.put('one/t+0+0000000000.json', '{"n":0}\n{"n":1}\n{"n":2}');
     await fixture.put('one/t+1+0000000001.json', '{"n":1}');
     await fixture.put('two/t+0+0000000001.json', '{"n":1}\n{"n":"other"}\n{"n":3}');
@@ -269,7 +269,7 @@ describe('nothing twice', () => {
     expect((await fixture.run()).summary).toMatchObject({ rows: 4, gaps: 0 });
   });
 
-  it('finds exactly the offsets that occur twice, and exactly those that are missing', async () => {
+  it('detects exactly the repeated offsets and the gaps', async () => {
     const run = { table: eventsTable, runId: 'run_1' };
     await database.pool.query(
       `INSERT INTO runs (run_id, kind, subject, source, trigger, started_by, lease, fence, started_at)
@@ -311,7 +311,7 @@ describe('nothing twice', () => {
     expect(await countGaps(database.pool, run.table, places)).toBe(gaps);
   });
 
-  it('cuts the work into batches with a commit each, and goes on where a failed run ended', async () => {
+  it('commits each batch separately and resumes after a failed run', async () => {
     for (let n = 0; n < 5; n++) await fixture.put(`t+0+${String(n).padStart(10, '0')}.json`, `{"n":${n}}`);
     const limits = { ...fixture.deps.limits, batchFiles: 2 };
     const crash = fixture.run({
@@ -338,7 +338,7 @@ describe('nothing twice', () => {
 });
 
 describe('partitions', () => {
-  it('writes one file for each topic where the table is partitioned so', async () => {
+  it('writes one file per topic if the table is partitioned by topic', async () => {
     for (const topic of ['a', 'b']) {
       for (const n of [0, 1])
         await fixture.put(`${topic}+${n}+0000000000.json`, `{"topic":"${topic}","n":${n}}`);

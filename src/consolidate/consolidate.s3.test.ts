@@ -32,7 +32,7 @@ const put = async (
   client.destroy();
 };
 
-it('takes small files in S3 once, from the listing of pages to retries, and leaves what is gone or written again meanwhile for the next run', async () => {
+it('ingests S3 objects once across pages and retries, and defers objects deleted or overwritten after listing', async () => {
   let isFirst = true;
   const s3 = await startPlainS3({
     pageSize: 7,

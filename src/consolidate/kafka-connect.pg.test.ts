@@ -22,7 +22,7 @@ const documents = async (): Promise<string[]> =>
 const run = async (report = {}) =>
   consolidate({ ...fixture.deps, report }, { source: await fixture.source(), table: eventsTable });
 
-it("takes no events from Kafka Connect's files of keys and headers", async () => {
+it('ignores the key and header files of Kafka Connect', async () => {
   await fixture.put(`${stem(0)}.json`, '{"id":1,"v":10}\n{"id":2,"v":20}\n{"id":3,"v":30}\n');
   await fixture.put(`${stem(0)}.keys.json`, '{"id":1}\n{"id":2}\n{"id":3}\n');
   await fixture.put(`${stem(0)}.headers.json`, '[{"key":"t","value":"a"}]\n[]\n[]\n');
@@ -32,7 +32,7 @@ it("takes no events from Kafka Connect's files of keys and headers", async () =>
   expect(plans).toMatchObject([{ keysAndHeaders: 2 }]);
 });
 
-it('reads its Avro files in each codec, and quarantines a truncated one', async () => {
+it('reads Kafka Connect Avro files in each codec, and quarantines a truncated one', async () => {
   const codecs = {
     ...avro.streams.BlockEncoder.getDefaultCodecs(),
     zstandard: (block, done) => done(null, zstdCompressSync(block)),

@@ -32,7 +32,7 @@ const planConsolidation = (listing: ListedFolder[], taken: typeof none, given: P
 };
 
 describe('plan', () => {
-  it('cuts batches by bytes and by files, in order of topic, partition and offset', () => {
+  it('splits batches by bytes and file count, ordered by topic, partition and offset', () => {
     const listing = [
       folder('b/', { 't+1+0000000000.json': 60, 't+0+0000000010.json': 60 }),
       folder('a/', { 't+0+0000000002.json': 30, 'x.txt': 1, 'free.json': 10, 'huge.json': 500 }),
@@ -49,7 +49,7 @@ describe('plan', () => {
     expect(planConsolidation(listing, none, { ...options, batchFiles: 1 }).batches).toHaveLength(5);
   });
 
-  it('never mixes topics or partitions that the table keeps apart', () => {
+  it('does not mix topics or Kafka partitions in a batch if the table is partitioned by them', () => {
     const listing = [
       folder('', {
         'a+0+0000000000.json': 1,
@@ -69,7 +69,7 @@ describe('plan', () => {
     );
   });
 
-  it('skips what was taken in this version, and hands on the hashes of other versions', () => {
+  it('skips a file whose version was already ingested, and passes on the hashes of its other versions', () => {
     const listing = [folder('f/', { 'a.json': 1, 'b.json': 1 })];
     const taken = new Map([
       [
@@ -85,7 +85,7 @@ describe('plan', () => {
     expect(plan.batches[0]?.files[0]).toMatchObject({ name: 'b.json', knownHashes: ['h2'] });
   });
 
-  it('leaves small young leftovers for a later run', () => {
+  it('defers small, recent input to a later run', () => {
     const listing = [folder('', { 'a.json': 40 })];
     const wait = { bytes: 50, forMs: 500, now: new Date(1_200) };
     expect(planConsolidation(listing, none, { ...options, wait })).toMatchObject({ deferred: 1, files: 0 });
@@ -97,7 +97,7 @@ describe('plan', () => {
     expect(planConsolidation(listing, none, { ...options, wait: { ...wait, bytes: 40 } }).files).toBe(1);
   });
 
-  it('plans each file once, whatever the limits', () => {
+  it('plans each file exactly once for any batch limits', () => {
     const sizes = fc.array(fc.nat(150), { maxLength: 60 });
     fc.assert(
       fc.property(

@@ -42,7 +42,7 @@ describe('progress', () => {
     expect(written).toEqual(['\r\u001b[K', 'careful\n']);
   });
 
-  it('writes a line every five seconds into a log', () => {
+  it('prints a progress line every five seconds when the output is not a terminal', () => {
     const { written, progress, pass } = recorded(false);
     progress.planned(plan);
     pass(4_000);
@@ -54,7 +54,7 @@ describe('progress', () => {
     expect(written).toHaveLength(2);
   });
 
-  it('shows bytes as people read them', () => {
+  it('formats byte counts with decimal units', () => {
     expect([0, 550.374, 999, 1_000, 1.25e9].map(showBytes)).toEqual([
       '0 B',
       '550 B',
@@ -66,7 +66,7 @@ describe('progress', () => {
 });
 
 describe('limits', () => {
-  it('warns once at 80 % and ends the batch beyond its share', () => {
+  it('warns once at 80 % of a limit and aborts the batch above it', () => {
     vi.useFakeTimers();
     const notices: string[] = [];
     let memory = 790e6;

@@ -38,8 +38,8 @@ const lastro = async (...args: string[]): Promise<string> =>
   (await runCommand(register, ['consolidate', 'schedule', ...args], { pool: database.pool })).stdout;
 const inbox = (): string => join(folder, 'inbox');
 
-describe('scheduled sources', () => {
-  it('are declared, listed, changed and removed, one a table', async () => {
+describe('consolidation schedules', () => {
+  it('adds, lists, replaces and removes schedules, one per table', async () => {
     await lastro('add', inbox(), '--table', 'kconnect.events', '--cron', '*/5 * * * *', '--wait-mb', '50');
     await lastro('add', inbox(), '--table', 'kconnect.other', '--cron', '0 2 * * *');
     await lastro('add', inbox(), '--table', 'kconnect.events', '--cron', '*/10 * * * *', '--batch-mb', '5');
@@ -60,11 +60,11 @@ describe('scheduled sources', () => {
     [['--table', 'kconnect.x'], 'expected --table namespace.name and --cron'],
     [['--table', 'k.x', '--cron', '* * * * *', '--domains', 'nowhere'], 'folder of SQL models not found'],
     [['--table', 'k.x', '--cron', '* * * * *', '--partition', 'b'], '--partition: expected'],
-  ])('%j are refused when they are declared', async (options, message) => {
+  ])('rejects a schedule with the options %j', async (options, message) => {
     await expect(lastro('add', inbox(), ...options)).rejects.toThrow(message);
   });
 
-  it('give the command line of a run', () => {
+  it('builds the command line of a scheduled run', () => {
     const run = { source: 's3://b/p', table: 'k.e', waitMb: 5, waitMinutes: 60, maxBatchSeconds: 9 };
     expect(consolidateRun.command(run).join(' ')).toBe(
       'consolidate s3://b/p --table k.e --wait-mb 5 --wait-minutes 60 --max-batch-seconds 9 --json',
@@ -72,8 +72,8 @@ describe('scheduled sources', () => {
   });
 });
 
-describe('a round', () => {
-  it('is a process that a worker runs; what it could not do is tried again, and a held table left alone', async () => {
+describe('scheduled consolidation runs', () => {
+  it('runs consolidation in a child process, retries a failed one, and skips a table that is leased', async () => {
     const stopping = new AbortController();
     const run = openRunLastro({ home: join(folder, 'home'), stopping: stopping.signal });
     const ended: number[] = [];

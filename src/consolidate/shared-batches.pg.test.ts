@@ -41,7 +41,7 @@ const expectEachOnce = async (): Promise<void> => {
   expect((await fixture.run()).summary).toMatchObject({ skipped: 7, rows: 0 });
 };
 
-it('takes each document once when two processes write batches with the same offsets at the same time', async () => {
+it('ingests each document once when two processes concurrently write batches with the same offsets', async () => {
   await putFiles();
   const [written, mayCommit] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let assistant: Promise<number> | undefined;
@@ -66,7 +66,7 @@ it('takes each document once when two processes write batches with the same offs
   await expectEachOnce();
 });
 
-it("takes over the batch of an assistant that fails or stalls, and refuses the stalled one's commit", async () => {
+it('takes over the batch of an assistant that fails or stalls, and rejects the late commit', async () => {
   await putFiles();
   const [written, resume] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let stalled: Promise<unknown> | undefined;

@@ -79,7 +79,7 @@ it('builds the example domains from webhook payloads', async () => {
   );
 });
 
-it("builds them from a fifth of GitHub's example payloads", async ({ skip }) => {
+it('builds the example domains from every fifth GitHub example payload', async ({ skip }) => {
   const examples = testData('json/github-webhooks');
   if (examples.skip) skip(examples.skip);
   const paths = globSync('*/*.json', { cwd: examples.path })

@@ -28,9 +28,9 @@ const failing = (nth: (call: number) => boolean, fault: Handler): Handler => {
   };
 };
 
-describe('an API that', () => {
+describe('API failures', () => {
   it.each([429, 503])(
-    'answers %i now and then: the page is tried again, and every answer is in bronze',
+    'retries a page after an intermittent %i, and stores every response in bronze',
     async (status) => {
       const pipeline = api.makePipeline();
       api.handler = failing(
@@ -52,7 +52,7 @@ describe('an API that', () => {
     },
   );
 
-  it('fails for good on a later page: the pages before are kept, and the next run asks for that page alone', async () => {
+  it('keeps earlier pages when a later one keeps failing, and resumes from that page in the next run', async () => {
     const pipeline = api.makePipeline();
     const asked: number[] = [];
     let down = true;
@@ -78,7 +78,7 @@ describe('an API that', () => {
     expect(await api.states(pipeline)).toEqual(['done']);
   });
 
-  it('is down for long: the window becomes a hole that is seen, and a later run fills it by itself', async () => {
+  it('marks the window as a hole after a long outage, and a later run refills it automatically', async () => {
     const pipeline = api.makePipeline();
     api.handler = (_, response) => json(response, 'down', 500);
     for (let attempt = 0; attempt < 5; attempt++) await api.run(pipeline);
@@ -97,7 +97,7 @@ describe('an API that', () => {
     expect((await api.states(pipeline))[0]).toBe('done');
   });
 
-  it('is slow beyond the time limit: tried again, then failed as no answer, never as an empty one', async () => {
+  it('retries a timeout and then fails the window instead of treating it as empty', async () => {
     const pipeline = api.makePipeline({ source: { timeoutMs: 50, retry: { tries: 2, delayMs: 1 } } });
     api.handler = () => {};
     expect((await api.run(pipeline)).windows).toMatchObject([
@@ -110,7 +110,7 @@ describe('an API that', () => {
     ]);
   });
 
-  it('answers HTML with status 200: refused, kept as evidence, tried again', async () => {
+  it('rejects an HTML response with status 200, stores it in bronze and retries', async () => {
     const pipeline = api.makePipeline();
     api.handler = failing(
       (call) => call === 1,
@@ -131,7 +131,7 @@ describe('an API that', () => {
       'connection',
     ],
     ['without a length', { 'content-type': 'application/json' }, 200, 'truncated'],
-  ])('cuts the body %s: refused and tried again', async (_, headers, status, recusada) => {
+  ])('rejects and retries a truncated body %s', async (_, headers, status, recusada) => {
     const pipeline = api.makePipeline();
     api.handler = failing(
       (call) => call === 1,
@@ -146,7 +146,7 @@ describe('an API that', () => {
     expect(await bronze(pipeline)).toContainEqual({ pagina: 0, status, recusada });
   });
 
-  it('says success with nothing where something was expected: not done, no watermark, later windows go on', async () => {
+  it('fails a window with fewer records than expected, and continues with later windows', async () => {
     const pipeline = api.makePipeline({
       silver: { expects: ({ from }) => (from.toISOString().startsWith('2024-01-01') ? 1 : 0) },
     });
@@ -165,7 +165,7 @@ describe('an API that', () => {
     expect(await api.states(pipeline)).toEqual(['done', 'done']);
   });
 
-  it('sends us elsewhere: neither a redirect nor a foreign next page is followed, so no secret leaves', async () => {
+  it('follows neither a redirect nor a next-page link to another host, so no secret leaks', async () => {
     const seen: (string | undefined)[] = [];
     const headers = { authorization: secret('API_TOKEN', 'Bearer ') };
     const redirected = api.makePipeline({ source: { headers } });

@@ -69,7 +69,7 @@ const runs = async (): Promise<string[]> =>
     [kind, subject, state, trigger].join(' '),
   );
 
-it('a worker waits for whoever holds the pipeline, and gold follows as a run of its own', async () => {
+it('defers a run while the pipeline is leased, then refreshes gold in a separate run', async () => {
   const lease = { name: 'pipeline/contas', holder: 'somebody', ttlMs: 60_000 };
   const taken = await acquireLease(database.pool, lease);
   await start();
@@ -88,7 +88,7 @@ it('a worker waits for whoever holds the pipeline, and gold follows as a run of 
   expect(incidents).toEqual([]);
 }, 120_000);
 
-it('a check that stops a run says why in its record and in the incident', async () => {
+it('reports a failed blocking check in the run record and in the incident', async () => {
   rows = [{ id: 1, valor: -5 }];
   await database.pool.query('DELETE FROM interval_history');
   await database.pool.query('DELETE FROM intervals');

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { stateAfterCrashes, stateWithoutCrashes } from '../../test/crash/pipeline-crash.ts';
 
-describe('killed at any named point and run again', () => {
+describe('pipeline crash recovery', () => {
   // pipelines.crash.test.ts runs 200 seeds and real SIGKILLs.
-  it('gives the tables, the windows and the watermark of a run that nobody disturbed', async () => {
+  it('produces the same tables, windows and watermark after crashes as an uninterrupted run', async () => {
     const calm = await stateWithoutCrashes();
     expect(calm['silver']).toHaveLength(8);
     expect(calm['history']).toHaveLength(2);

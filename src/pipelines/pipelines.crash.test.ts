@@ -24,19 +24,19 @@ beforeAll(async () => {
   calm = await stateWithoutCrashes();
 });
 
-describe('killed at any named point and run again', () => {
-  it.each(seeds)('seed %i: as if nobody had disturbed it', async (seed) => {
+describe('pipeline crash recovery', () => {
+  it.each(seeds)('seed %i: produces the same state after crashes as an uninterrupted run', async (seed) => {
     expect(await stateAfterCrashes(seed)).toEqual(calm);
   });
 
-  it.each(failpoints)('a process killed with SIGKILL %s', async (point) => {
+  it.each(failpoints)('recovers from a SIGKILL at %s', async (point) => {
     const { world, killed } = await stateAfterKill(point, 1);
     expect(killed).toBe(true);
     expect(world).toEqual(calm);
   });
 
   it.each(planFailpoints)(
-    'a plan killed with SIGKILL %s leaves a branch, and nothing else',
+    'leaves only a scratch branch when a plan is killed with SIGKILL at %s',
     async (point) => {
       const { world, killed, left } = await killedPlan(point);
       expect(killed).toBe(true);
@@ -46,9 +46,11 @@ describe('killed at any named point and run again', () => {
   );
 });
 
-describe('recorded inputs in order, twice, shuffled and with overlaps give the same silver and gold', () => {
-  it('windows', () => replaysAgree({ full: false, numRuns: 40 }));
-  it('full snapshots with deletions', () => replaysAgree({ full: true, numRuns: 40 }));
+describe('input order independence', () => {
+  it('produces the same silver and gold from ordered, repeated, shuffled and overlapping windows', () =>
+    replaysAgree({ full: false, numRuns: 40 }));
+  it('produces the same silver and gold from ordered, repeated and shuffled full snapshots with deletions', () =>
+    replaysAgree({ full: true, numRuns: 40 }));
 });
 
-it('a record that says that all rows are gone deletes what was there before it', () => truncatesAgree(40));
+it('deletes all earlier rows on a truncate record', () => truncatesAgree(40));

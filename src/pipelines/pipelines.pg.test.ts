@@ -66,8 +66,8 @@ afterAll(async () => {
   await database.drop();
 });
 
-describe('a pipeline', () => {
-  it('goes from the API to bronze, silver and gold, with its window in the ledger', async () => {
+describe('runPipeline', () => {
+  it('loads an API into bronze, silver and gold, and records the window in the ledger', async () => {
     const { windows, gold } = await fixture.run(pipeline);
     expect(windows).toMatchObject([{ state: 'done', report: { calls: 1, records: 2, added: 2 } }]);
     expect(gold).toEqual([{ gold: 'selic_mensal', state: 'done', rows: 1 }]);
@@ -92,7 +92,7 @@ describe('a pipeline', () => {
     expect((await fixture.run(pipeline)).windows).toEqual([]);
   });
 
-  it('takes a restated value as the newest, and keeps the one before with when it held', async () => {
+  it('replaces a restated value, and keeps the old one in the history with its validity period', async () => {
     quotes['2024-01-03'] = '0.018000';
     fixture.setClock('2024-01-05T02:00:00Z');
     const { windows, gold } = await fixture.run(pipeline);

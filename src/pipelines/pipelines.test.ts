@@ -13,7 +13,7 @@ import { openRateLimit } from './extract/page-reader.ts';
 import { firstPage, pageAfter, pageValues } from './extract/pagination.ts';
 import { at, listAt } from './extract/records.ts';
 
-describe('address templates', () => {
+describe('URL templates', () => {
   const values = {
     from: new Date('2024-01-02T00:00:00Z'),
     to: new Date('2024-02-01T00:00:00Z'),
@@ -21,7 +21,7 @@ describe('address templates', () => {
     slice: { serie: 'a b' },
   };
 
-  it('fill in ranges in any format, slices and pages, percent-encoded', () => {
+  it('fills in formatted dates, slices and page numbers, percent-encoded', () => {
     const filled = fillTemplate(
       "/{slice.serie}?a={from:dd/MM/yyyy}&b='{last:MM-dd-yyyy}'&c={to:epoch}&p={page}",
       { ...values, page: 3 },
@@ -29,27 +29,27 @@ describe('address templates', () => {
     expect(filled).toBe("/a%20b?a=02%2F01%2F2024&b='01-31-2024'&c=1706745600&p=3");
   });
 
-  it('let no cursor add to the body of a request', () => {
+  it('escapes a cursor so that it cannot inject fields into a request body', () => {
     const hostile = '"},"all":true,"x":{"y":"\\\n';
     const filled = fillTemplate('{"after":"{cursor}"}', { ...values, cursor: hostile }, insideJsonString);
     expect(JSON.parse(filled)).toEqual({ after: hostile });
   });
 
-  it('are refused with placeholders that no request has', () => {
+  it('rejects unknown placeholders and those without a value', () => {
     expect(checkTemplate('/{nope}', [])).toHaveLength(1);
     expect(checkTemplate('/{slice.uf}', [{ serie: '1' }])).toHaveLength(1);
     expect(() => fillTemplate('/{page}', values)).toThrow('no value');
   });
 });
 
-describe('pages', () => {
+describe('pagination', () => {
   const answer = (count: number, json: unknown = {}, headers = {}) => ({
     json,
     headers,
     records: Array.from({ length: count }, (_, id) => ({ id })),
   });
 
-  it('by number and offset go on after a short one, and end with an empty one', () => {
+  it('continues offset pagination after a short page, and stops at an empty one', () => {
     expect(pageValues({ kind: 'page', size: 2 }, firstPage)).toEqual({ page: 1, limit: 2 });
     expect(pageAfter({ kind: 'offset', size: 2 }, firstPage, answer(2))).toMatchObject({
       page: 1,
@@ -59,7 +59,7 @@ describe('pages', () => {
     expect(pageAfter({ kind: 'offset', size: 2 }, firstPage, answer(0))).toBeUndefined();
   });
 
-  it('by cursor, link and OData follow what the answer says', () => {
+  it('follows the cursor, link or OData next link in a response', () => {
     expect(
       pageAfter({ kind: 'cursor', at: 'meta.next' }, firstPage, answer(1, { meta: { next: 7 } })),
     ).toMatchObject({ next: '7' });
@@ -76,7 +76,7 @@ describe('pages', () => {
     expect(pageAfter({ kind: 'link', at: 'next' }, firstPage, answer(1, { next: null }))).toBeUndefined();
   });
 
-  it('that name themselves as the next one would never end', () => {
+  it('rejects a page that links to itself as the next page', () => {
     const state = { page: 1, offset: 0, next: 'c' };
     expect(() => pageAfter({ kind: 'cursor', at: 'n' }, state, answer(1, { n: 'c' }))).toThrow(
       'links to itself',
@@ -85,14 +85,14 @@ describe('pages', () => {
 });
 
 describe('records', () => {
-  it('keep every digit of a number, and its zeros', () => {
+  it('preserves every digit of a number, including trailing zeros', () => {
     expect(valueText(at(parseExact('{"v":5.07730}'), 'v'))).toEqual({ text: '5.07730', kind: 'number' });
     expect(jsonText(parseExact('{"a":[1.10,{"b":12345678901234567890.1}]}'))).toBe(
       '{"a":[1.10,{"b":12345678901234567890.1}]}',
     );
   });
 
-  it('write exponents out without changing the value', () => {
+  it('expands exponent notation without changing the value', () => {
     expect(['1.5E3', '-2e-3', '1e0', '0.5e1'].map(plainNumber)).toEqual(['1500', '-0.002', '1', '5']);
     fc.assert(
       fc.property(
@@ -105,7 +105,7 @@ describe('records', () => {
     );
   });
 
-  it('are a list at a path; anything else is refused', () => {
+  it('finds the list of records at a path, and rejects other values', () => {
     expect(listAt({ a: { b: [1] } }, 'a.b')).toEqual([1]);
     expect(listAt({ id: 1 }, undefined)).toEqual([{ id: 1 }]);
     expect(() => listAt({ a: 1 }, 'a')).toThrow('found number');
@@ -117,7 +117,7 @@ describe('ranges', () => {
   const day = (n: number): Date => new Date(n * dayMs);
   const windows = fc.uniqueArray(fc.integer({ min: 0, max: 30 }), { maxLength: 12 });
 
-  it('gaps and what is covered make up the whole, without overlap', () => {
+  it('finds gaps that complete the covered windows to the whole range, without overlap', () => {
     fc.assert(
       fc.property(windows, fc.integer({ min: 1, max: 7 }), (starts, span) => {
         const covered = starts.map((n) => ({ from: day(n), to: day(n + 1) }));
@@ -137,7 +137,7 @@ describe('ranges', () => {
   });
 });
 
-it('a rate limit lets so many through in so much time', async () => {
+it('delays requests that exceed the rate limit', async () => {
   let now = 0;
   const limit = openRateLimit({ requests: 2, perSeconds: 1 }, () => now);
   const waits: number[] = [];
@@ -150,7 +150,7 @@ it('a rate limit lets so many through in so much time', async () => {
   expect(waits).toEqual([1000, 1000]);
 });
 
-it('a CSV file that is not there, has a line without all columns, or two of one name, is refused', async () => {
+it('rejects a CSV file that is missing, has a short line or has duplicate columns', async () => {
   const path = join(tmpdir(), `lastro-columns-${process.pid}.csv`);
   const request = { from: new Date(), to: new Date(), slice: {}, next: null, watermark: null };
   const { signal } = new AbortController();
@@ -164,7 +164,7 @@ it('a CSV file that is not there, has a line without all columns, or two of one 
   await rm(path);
 });
 
-it('a declaration that is wrong is refused with everything that is wrong', () => {
+it('reports all errors of an invalid declaration at once', () => {
   expect(() =>
     definePipeline({
       name: 'Bad Name',
@@ -178,7 +178,7 @@ it('a declaration that is wrong is refused with everything that is wrong', () =>
   );
 });
 
-it('options that are wrong, or spelled wrongly, are refused where they are written', () => {
+it('rejects invalid and misspelled options with their paths', () => {
   const base = {
     name: 'x',
     about: '',
@@ -212,10 +212,10 @@ it('options that are wrong, or spelled wrongly, are refused where they are writt
   expect(definePipeline({ ...base, zone: 'America/Sao_Paulo' })).toMatchObject({ checked: true });
 });
 
-describe('days of a zone', () => {
+describe('days in a time zone', () => {
   const steps = stepsOf({ zone: 'America/Sao_Paulo' }, { every: 'day' });
 
-  it('begin when its clocks say so, whatever they were put to', () => {
+  it('starts each day at local midnight, across daylight saving changes', () => {
     const begins = (text: string): string => steps.floor(new Date(text)).toISOString().slice(0, 16);
     // 02:00 UTC is still the previous evening in São Paulo.
     expect(begins('2024-01-03T02:00:00Z')).toBe('2024-01-02T03:00');
@@ -225,7 +225,7 @@ describe('days of a zone', () => {
     expect(begins('2019-02-16T12:00:00Z')).toBe('2019-02-16T02:00');
   });
 
-  it('follow each other without a gap', () => {
+  it('produces consecutive days without gaps', () => {
     fc.assert(
       fc.property(
         fc.date({ min: new Date('2015-01-01'), max: new Date('2030-01-01'), noInvalidDate: true }),
@@ -240,7 +240,7 @@ describe('days of a zone', () => {
     );
   });
 
-  it('are one request of a stream, however long they are', () => {
+  it('reads a stream window of any length with one request', () => {
     const pipeline = definePipeline({
       name: 'limites',
       about: 'limits',

@@ -62,8 +62,8 @@ const plan = (pipeline: Pipeline, deps: Partial<PipelineDeps> = {}) =>
 
 const difference = [{ difference: { changed: 3, same: 0 } }, { difference: { changed: 1 } }];
 
-describe('the plan of a changed model', () => {
-  it('lies on a scratch branch of each table, for any engine to read, until it is told', async () => {
+describe('planPipeline with a changed model', () => {
+  it('writes the proposed rows to queryable scratch branches, and drops them afterwards', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const [silver = '', gold = ''] = tablesOf(pipeline);
@@ -107,7 +107,7 @@ describe('the plan of a changed model', () => {
   });
 
   // pipelines.crash.test.ts covers every failpoint with real SIGKILLs.
-  it('killed: the tables are as they were, and the branch goes once no plan can need it', async () => {
+  it('leaves the tables unchanged when a plan is killed, and drops its branch after it expires', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const [silver = '', gold = ''] = tablesOf(pipeline);
@@ -146,7 +146,7 @@ describe('the plan of a changed model', () => {
     expect(await fixture.rows(silver)).toEqual(rows);
   });
 
-  it('ends as the run would where the tables may not change', async () => {
+  it('fails a plan like the run if the contract freezes the table', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const frozen = changed(pipeline, { table: 'freeze' });
@@ -161,7 +161,7 @@ describe('the plan of a changed model', () => {
     expect(await refsOf(`silver.${pipeline.name}`)).toEqual(['main']);
   });
 
-  it('ends as the run would where it takes too much away', async () => {
+  it('fails a plan like the run if the quarantine budget or a blocking check is violated', async () => {
     const pipeline = newPipeline();
     await fixture.run(pipeline);
     const { silver } = pipeline;

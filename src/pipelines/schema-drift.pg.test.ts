@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(() => api.close());
 
-describe('an API whose records change', () => {
+describe('schema drift', () => {
   const changed =
     (record: object): Handler =>
     (_, response) =>
@@ -27,7 +27,7 @@ describe('an API whose records change', () => {
   const quarantine = (pipeline: Pipeline) =>
     api.fixture.rows(`silver.${pipeline.name}_quarentena`, 'alcance, coluna, motivo, registro');
 
-  describe('a type', () => {
+  describe('changed value type', () => {
     const columns = {
       id: { type: 'int' },
       valor: { type: 'decimal(10,2)', required: true },
@@ -36,7 +36,7 @@ describe('an API whose records change', () => {
     const odd = { id: 2, valor: 2.5, idade: 'dois' };
     const fine = { id: 1, valor: '1.50', idade: null };
 
-    it('a decimal that comes as a number in place of text is the same decimal, to the digit', async () => {
+    it('reads a decimal sent as a JSON number without losing digits', async () => {
       const pipeline = contract('quarantine_row');
       api.handler = (_, response) =>
         json(response, '[{"id":1,"valor":5.07730},{"id":2,"valor":123456789012345678.1}]');
@@ -52,7 +52,7 @@ describe('an API whose records change', () => {
       ]);
     });
 
-    it('evolve: the value goes to a text column beside it', async () => {
+    it('stores a mistyped value in a companion text column in evolve mode', async () => {
       const pipeline = contract('evolve', { columns });
       api.handler = (_, response) => json(response, [fine, odd]);
       expect(await one(pipeline)).toMatchObject({ state: 'done' });
@@ -62,7 +62,7 @@ describe('an API whose records change', () => {
       ]);
     });
 
-    it('freeze: the run stops, silver stays as it was', async () => {
+    it('fails on a mistyped value and leaves silver unchanged in freeze mode', async () => {
       const pipeline = contract('freeze', { columns });
       api.handler = (_, response) => json(response, [fine, odd]);
       expect(await one(pipeline)).toMatchObject({
@@ -72,7 +72,7 @@ describe('an API whose records change', () => {
       expect(await silver(pipeline)).toEqual([]);
     });
 
-    it('quarantine_row: the row is kept in quarantine with its reason', async () => {
+    it('quarantines a row with a mistyped value in quarantine_row mode', async () => {
       const pipeline = contract('quarantine_row', { columns });
       api.handler = (_, response) => json(response, [fine, odd]);
       expect(await one(pipeline)).toMatchObject({ state: 'done', report: { quarantined: 1 } });
@@ -87,7 +87,7 @@ describe('an API whose records change', () => {
       ]);
     });
 
-    it('quarantine_value: the row stays, the value goes', async () => {
+    it('quarantines a mistyped value and keeps its row in quarantine_value mode', async () => {
       const pipeline = contract('quarantine_value', { columns });
       api.handler = (_, response) => json(response, [fine, odd]);
       await one(pipeline);
@@ -98,9 +98,9 @@ describe('an API whose records change', () => {
     });
   });
 
-  describe('a field is gone', () => {
+  describe('missing field', () => {
     it.each(['evolve', 'quarantine_row', 'quarantine_value'] as const)(
-      '%s: a required one sends its rows to quarantine',
+      'quarantines a row that lacks a required field in %s mode',
       async (mode) => {
         const pipeline = contract(mode);
         api.handler = (_, response) => json(response, [row(1), { id: 2, nota: 'b' }]);
@@ -109,7 +109,7 @@ describe('an API whose records change', () => {
       },
     );
 
-    it('freeze: stops, and says which', async () => {
+    it('fails and names the missing field in freeze mode', async () => {
       const pipeline = contract('freeze');
       api.handler = (_, response) => json(response, [{ id: 1, valor: '1' }]);
       expect(await one(pipeline)).toMatchObject({
@@ -118,7 +118,7 @@ describe('an API whose records change', () => {
       });
     });
 
-    it('an optional one is null, and the report says so', async () => {
+    it('stores null for a missing optional field, and reports it', async () => {
       const pipeline = contract('evolve');
       api.handler = (_, response) => json(response, [{ id: 1, valor: '1' }]);
       expect(await one(pipeline)).toMatchObject({
@@ -128,8 +128,8 @@ describe('an API whose records change', () => {
     });
   });
 
-  describe('a field is new', () => {
-    it('evolve: a text column more, old rows without it', async () => {
+  describe('new field', () => {
+    it('adds a text column for a new field in evolve mode', async () => {
       const pipeline = contract('evolve');
       api.handler = changed({ ...row(2), novoCampo: 1.5 });
       expect(await one(pipeline)).toMatchObject({
@@ -141,7 +141,7 @@ describe('an API whose records change', () => {
     it.each([
       ['quarantine_row', 1, 'linha'],
       ['quarantine_value', 2, 'valor'],
-    ] as const)('%s', async (mode, rows, alcance) => {
+    ] as const)('quarantines a new field in %s mode', async (mode, rows, alcance) => {
       const pipeline = contract(mode);
       api.handler = changed({ ...row(2), novoCampo: 1.5 });
       await one(pipeline);
@@ -151,7 +151,7 @@ describe('an API whose records change', () => {
       ]);
     });
 
-    it('freeze: stops', async () => {
+    it('fails on a new field in freeze mode', async () => {
       const pipeline = contract('freeze');
       api.handler = changed({ ...row(2), novoCampo: 1.5 });
       expect(await one(pipeline)).toMatchObject({
@@ -161,7 +161,7 @@ describe('an API whose records change', () => {
     });
   });
 
-  it('numbers with a comma: JSON numbers keep their value, texts of another kind go to quarantine', async () => {
+  it('reads JSON numbers unchanged in a decimal-comma column, and quarantines text in another notation', async () => {
     const pipeline = contract('quarantine_row', {
       columns: { id: { type: 'int' }, valor: { type: 'decimal(12,4)', decimal: ',' } },
     });
@@ -179,7 +179,7 @@ describe('an API whose records change', () => {
     expect(await quarantine(pipeline)).toMatchObject([{ registro: '{"id":3,"valor":"1,234.56"}' }]);
   });
 
-  it('times since 1970 are instants, and dates of a zone', async () => {
+  it('converts epochs to instants and to dates in a time zone', async () => {
     const pipeline = contract('quarantine_row', {
       columns: {
         id: { type: 'int' },
@@ -193,7 +193,7 @@ describe('an API whose records change', () => {
     expect(await silver(pipeline)).toEqual([{ id: 1, em: '2024-01-02 00:00:00.25+00', dia: '2024-01-01' }]);
   });
 
-  it('fields beside one that a column reads, and a value in place of their object, have columns of their own', async () => {
+  it('adds columns for the siblings of a nested field, and for a scalar that replaces its object', async () => {
     const pipeline = contract('evolve', {
       columns: { id: { type: 'int' }, cidade: { type: 'string', from: 'end.cidade' } },
     });
@@ -209,7 +209,7 @@ describe('an API whose records change', () => {
     ]);
   });
 
-  it('too many bad rows stop the run: nothing of it is in silver, and the API is asked again', async () => {
+  it('fails without changing silver if too many rows are invalid, and refetches in the next run', async () => {
     const pipeline = contract('quarantine_row', { budget: { rows: 1 } });
     api.handler = (_, response) => json(response, [row(1), { id: 2 }, { id: 3 }]);
     expect(await one(pipeline)).toMatchObject({

@@ -29,8 +29,8 @@ const simple = parseDomain(
    SELECT * FROM result WHERE v = 'bad'`,
 );
 
-describe('domains', () => {
-  it('refreshes only the days that changed, tells what changed, goes on after a crash, and builds all anew when the model changes', async () => {
+describe('SQL model refresh', () => {
+  it('refreshes only changed days, reports changed records, resumes after a crash, and rebuilds fully when the model changes', async () => {
     const deps = { domains: [simple], feedbackTopic: 'lake' };
     await fixture.put('a.json', '{"n":1,"v":"a"}\n{"n":9007199254740993,"v":"b"}');
     await fixture.run({ ...deps, clock: dayLater(0) });
@@ -69,7 +69,7 @@ describe('domains', () => {
     expect(wide.sort()).toEqual(['1 a 15', '3 d 15', '4 e 15', '9007199254740993 b 30']);
   }, 60_000);
 
-  it('keeps its table and says why when a test, a key or the model fails; events stand and other domains go on', async () => {
+  it('reports a failed test, key or query and leaves that model unchanged, while events and other models are committed', async () => {
     await fixture.put('a.json', '{"n":1,"v":"bad"}');
     const broken = parseDomain('broken.sql', '-- key: day\nSELECT day, nothing FROM events');
     const twice = parseDomain('twice.sql', '-- key: day\nSELECT day, n FROM events, range(2) AS r (n)');
@@ -93,7 +93,7 @@ describe('domains', () => {
   }, 60_000);
 });
 
-it('keeps one mark per day for a domain that runs are not given, and catches up when one is', async () => {
+it('keeps one stale mark per day for a model omitted from runs, and catches up when a run includes it', async () => {
   const marks = async () =>
     (await database.pool.query("SELECT FROM sql_model_stale WHERE table_name = 'kconnect.simple'")).rowCount;
   await fixture.put('a.json', '{"n":1}');
@@ -110,7 +110,7 @@ it('keeps one mark per day for a domain that runs are not given, and catches up 
 });
 
 describe('rollback', () => {
-  it('undoes events, quarantine, domains, index and ledger in one commit, tells it, and the next run takes all again', async () => {
+  it('rolls back events, quarantine, models, index and ledger in one commit, sends feedback, and lets the next run ingest the files again', async () => {
     const deps = { domains: [simple], feedbackTopic: 'lake' };
     await fixture.put('t+0+0000000000.json', '{"n":1,"v":"a"}');
     await fixture.run({ ...deps, clock: dayLater(0) });

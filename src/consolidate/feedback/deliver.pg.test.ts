@@ -56,7 +56,7 @@ const dueNow = () =>
   database.pool.query('UPDATE consolidate_feedback SET next_attempt_at = clock_timestamp()');
 
 describe('feedback', () => {
-  it('tells each batch and each changed record, whatever the broker does; what breaks its schema goes to the dead letters, once', async () => {
+  it('delivers a message per batch and changed record despite broker failures, and dead-letters schema violations once', async () => {
     await fill();
     // The broker is down; the lake commit succeeded regardless.
     const kafka = openKafka({ brokers: [`127.0.0.1:${await freePort()}`], timeoutMs: 300 });
@@ -95,7 +95,7 @@ describe('feedback', () => {
     expect((await database.pool.query('SELECT FROM consolidate_feedback')).rowCount).toBe(0);
   });
 
-  it('sends no more at once than brokers take, and lets no message that is too large or of no known schema hold up the others', async () => {
+  it('keeps batches within the size limit of the broker, and dead-letters oversized or unknown-schema messages without blocking others', async () => {
     const { runId } = await fixture.run();
     const about = { type: 'consolidate.domain_changed', runId, domain: 'n', table: 'kconnect.n', key: 'k' };
     const messages = Array.from({ length: 10 }, (_, n) => {
@@ -172,7 +172,7 @@ const startServiceNow = async () => {
 };
 
 describe('incidents', () => {
-  it('opens one for a failed run, adds to it, resolves it when a run passes, and ServiceNow down fails nothing', async () => {
+  it('opens one incident for failed runs, updates it, resolves it on success, and tolerates a ServiceNow outage', async () => {
     const serviceNow = await startServiceNow();
     const settings = { url: serviceNow.url, token: 'secret' };
     const notices: string[] = [];

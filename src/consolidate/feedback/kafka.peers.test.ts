@@ -72,8 +72,8 @@ const readAll = async (expected: number): Promise<Told[]> => {
   return told;
 };
 
-describe('a real broker', () => {
-  it('gets batches, changed records, dead letters and roll-backs once; down, it delays them and nothing else', async () => {
+describe('feedback with a real Kafka broker', () => {
+  it('delivers batch, change, dead-letter and rollback messages once, and a broker outage only delays them', async () => {
     await fixture.put('t+0+0000000000.json', '{"n":1}\n{"n":11}');
     const { runId } = await fixture.run(deps);
     expect(await deliver()).toEqual({ sent: 2, dead: 1, pending: 0 });

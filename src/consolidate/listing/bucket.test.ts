@@ -42,8 +42,8 @@ const listed = async (look: FetchPage): Promise<string[]> =>
     .flatMap(({ path, names }) => [...names.ends.keys()].map((index) => path + textAt(names, index)))
     .sort();
 
-describe('a bucket', () => {
-  it('is listed whole, each object once, whatever lies in it and however long the pages are', async () => {
+describe('listBucket', () => {
+  it('lists each object exactly once, for any keys and page size', async () => {
     const segment = fc.constantFrom('a', 'b', 'hour=00', 'ç', 'x.json', 'y.json', '-');
     const key = fc.array(segment, { minLength: 1, maxLength: 5 }).map((parts) => `${parts.join('/')}.json`);
     await fc.assert(
@@ -64,7 +64,7 @@ describe('a bucket', () => {
       return `topics/t/day=21/hour=${hour}/t+0+${String(n).padStart(10, '0')}.json`;
     });
 
-  it('is asked for its folders side by side where they are large', async () => {
+  it('lists large folders in parallel', async () => {
     const { look, requests } = bucket(hours(2_500, 4), 1_000);
     expect(await listed(look)).toHaveLength(10_000);
     expect(requests.slice(0, 6)).toEqual([
@@ -79,13 +79,13 @@ describe('a bucket', () => {
     expect(requests).toHaveLength(6 + 2 + 3 * 3);
   });
 
-  it('is asked page by page where they are small', async () => {
+  it('lists page by page if the folders are small', async () => {
     const { look, requests } = bucket(hours(7, 900), 1_000);
     expect(await listed(look)).toHaveLength(6_300);
     expect(requests).toHaveLength(7);
   });
 
-  it('is left at the first failure', async () => {
+  it('stops sending requests after the first failure', async () => {
     const { look, requests } = bucket(hours(25, 24), 10);
     const failing: FetchPage = async (request, signal) => {
       if (requests.length > 10) throw new Error('denied');

@@ -7,7 +7,7 @@ import { openFolderLister } from './folder.ts';
 import { versionAt } from './listing.ts';
 import { textAt } from './packed-strings.ts';
 
-it('lists files and folders, but none that are hidden or links, and says what it cannot look into', async () => {
+it('lists files and folders except hidden folders and symlinks, and reports an unreadable folder', async () => {
   const root = await mkdtemp(join(tmpdir(), 'lastro-list-'));
   await mkdir(join(root, 'in/below'), { recursive: true });
   await mkdir(join(root, 'in/_temporary'));

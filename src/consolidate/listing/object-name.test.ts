@@ -18,18 +18,18 @@ describe('object names', () => {
     expect(parseObjectName('orders-br-3-1200.jsonl.gz')).toEqual({ format: 'lines', kafka });
   });
 
-  it('takes dates for dates', () => {
+  it('does not mistake a date for a partition and offset', () => {
     for (const name of ['report-2026-11.json', '2026-11-22.json', 'events-2026-11-22.json']) {
       expect(parseObjectName(name)).toEqual({ format: 'json', kafka: undefined });
     }
   });
 
-  it('does not guess where a number is out of range', () => {
+  it('returns no Kafka position if the partition or offset is out of range', () => {
     expect(parseObjectName('t+0+99999999999999999999.json')?.kafka).toBeUndefined();
     expect(parseObjectName('t+4294967296+0000000001.json')?.kafka).toBeUndefined();
   });
 
-  it('leaves other files alone', () => {
+  it('ignores hidden files and other file types', () => {
     for (const name of ['_SUCCESS', '.part.json', '_package.json', 'README.md', 'data.parquet', 'LICENSE']) {
       expect(parseObjectName(name)).toBeUndefined();
     }

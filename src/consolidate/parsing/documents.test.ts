@@ -25,18 +25,18 @@ describe('JSONTestSuite', () => {
   const files = suite.skip ? [] : readdirSync(suite.path);
   const duplicated = ['y_object_duplicated_key.json', 'y_object_duplicated_key_and_value.json'];
 
-  it('is complete', ({ skip }) => {
+  it('finds valid, invalid and implementation-defined cases in the suite', ({ skip }) => {
     if (suite.skip) skip(suite.skip);
     expect(new Set(files.map((name) => name.slice(0, 2)))).toEqual(new Set(['y_', 'n_', 'i_']));
   });
 
-  it.each(files.filter((name) => name.startsWith('y_')))('%s is one document', (name) => {
+  it.each(files.filter((name) => name.startsWith('y_')))('parses %s as one document', (name) => {
     const content = readFileSync(join(suite.path, name));
     const expected = duplicated.includes(name) ? ['duplicate_key@9'] : [content.toString('utf8').trim()];
     expect(read(content)).toEqual(expected);
   });
 
-  it.each(files.filter((name) => name.startsWith('n_')))('%s is refused whole, with a reason', (name) => {
+  it.each(files.filter((name) => name.startsWith('n_')))('rejects %s as a whole, with a reason', (name) => {
     const content = readFileSync(join(suite.path, name));
     const found = pieces(content);
     expect(found).toHaveLength(1);
@@ -47,7 +47,7 @@ describe('JSONTestSuite', () => {
 
   // RFC 8259 leaves these cases open. Text is stored verbatim, so big numbers and escaped lone surrogates are
   // accepted; invalid UTF-8 and a BOM are rejected.
-  it.each(files.filter((name) => name.startsWith('i_')))('%s is decided as documented', (name) => {
+  it.each(files.filter((name) => name.startsWith('i_')))('accepts or rejects %s as documented', (name) => {
     const content = readFileSync(join(suite.path, name));
     const taken =
       /^i_(number|structure_500)|lone_2nd|surrogate_but_2nd|1st_valid|_incomplete|invalid_lonely|invalid_surrogate|inverted|lone_second/;
@@ -107,28 +107,28 @@ describe('the JSON grammar', () => {
 });
 
 describe('documents of a file', () => {
-  it('keeps the text between the first and the last character, verbatim', () => {
+  it('keeps a document verbatim, without surrounding whitespace', () => {
     expect(read(' \r\n{ "a": -0, "b":1e400,\n "c" : 1.10 }\n\n')).toEqual([
       '{ "a": -0, "b":1e400,\n "c" : 1.10 }',
     ]);
   });
 
-  it('reads JSON lines in .json and in .jsonl, and a bad line takes nothing with it', () => {
+  it('reads JSON lines in .json and .jsonl files, and rejects only the invalid line', () => {
     expect(read('{"a":1}\n{"b":2}\r\n\n')).toEqual(['{"a":1}', '{"b":2}']);
     expect(read('{"a":1}\n{"b":\n{"c":3}')).toEqual(['{"a":1}', 'truncated@13', '{"c":3}']);
     expect(read('1\n[2\n"3"\n', 'lines')).toEqual(['1', 'truncated@4', '"3"']);
     expect(read('1 2\n3', 'lines')).toEqual(['malformed@2', '3']);
   });
 
-  it('reads documents that cover several lines, one after the other', () => {
+  it('reads consecutive multi-line documents', () => {
     expect(read('{\n "a": 1\n}\n{\n "a": 2\n}\n')).toEqual(['{\n "a": 1\n}', '{\n "a": 2\n}']);
   });
 
-  it('refuses a broken pretty-printed document whole', () => {
+  it('rejects a broken pretty-printed document as a whole', () => {
     expect(read('{\n"a": [\n{"b":1},\n{"c":1}')).toEqual(['truncated@25']);
   });
 
-  it('finds duplicate keys in one object only, also written with escapes', () => {
+  it('detects duplicate keys only within one object, including escaped spellings', () => {
     expect(read('{"a":{"a":1},"b":[{"a":1},{"a":2}]}')).toHaveLength(1);
     expect(read('{"a":1,"\\u0061":2}')).toEqual(['duplicate_key@7']);
     expect(read('{"\\u00e9":1,"é":2}')).toEqual(['duplicate_key@12']);
@@ -136,7 +136,7 @@ describe('documents of a file', () => {
     expect(read('{"é":1,"é":2}')).toHaveLength(1);
   });
 
-  it('names bad bytes, a BOM, depth and size by reason and position', () => {
+  it('reports the reason and position for invalid UTF-8, a BOM, excess depth, excess size and empty input', () => {
     expect(read(Buffer.from([0x5b, 0x22, 0x61, 0xff, 0x22, 0x5d]))).toEqual(['bad_utf8@3']);
     expect(read('\ufeff{}')).toEqual(['bom@0']);
     expect(read('\ufeff{}\n{}', 'lines')).toEqual(['bom@0', '{}']);
@@ -146,7 +146,7 @@ describe('documents of a file', () => {
     expect(read(' \n', 'lines')).toEqual(['empty@0']);
   });
 
-  it('keeps keys apart by the thousand, and finds the one that repeats', () => {
+  it('accepts 20,000 distinct keys and detects one duplicate among them', () => {
     const keys = Array.from({ length: 20_000 }, (_, index) => `"k${index}":${index}`);
     expect(pieces(`{${keys.join()}}`)[0]?.fault).toBeUndefined();
     expect(pieces(`{${[...keys, '"k777":0'].join()}}`)[0]?.fault?.reason).toBe('duplicate_key');
@@ -154,7 +154,7 @@ describe('documents of a file', () => {
 });
 
 describe('properties', () => {
-  it('takes what JSON.stringify writes, and nothing that JSON.parse refuses', () => {
+  it('accepts all output of JSON.stringify and nothing that JSON.parse rejects', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.nat(), fc.string({ maxLength: 2 }), (value, at, noise) => {
         const text = JSON.stringify(value);
@@ -175,7 +175,7 @@ describe('properties', () => {
     );
   });
 
-  it('puts every byte but white space into exactly one piece', () => {
+  it('assigns every non-whitespace byte to exactly one piece', () => {
     const line = fc.constantFrom('{"a":1}', '{', '[1,2]', '"x"', '1 2', '{"a":1,"a":2}', '', ' ', '\u00e9');
     fc.assert(
       fc.property(fc.array(line), fc.constantFrom<DocumentFormat>('json', 'lines'), (lines, format) => {

@@ -13,7 +13,7 @@ const add = (table: ReturnType<typeof createKeyTable>, owner: number, keys: stri
 };
 
 describe('key table', () => {
-  it('grows, forgets at clear, and goes over to strings for escapes without losing a key', () => {
+  it('keeps all keys when it grows or falls back to strings for escapes, and resets on clear', () => {
     const table = createKeyTable(16);
     for (let round = 0; round < 50; round++) {
       const keys = Array.from({ length: 40 + round }, (_, index) => `k${index}`);

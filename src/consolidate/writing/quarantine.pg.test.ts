@@ -28,7 +28,7 @@ const withDepth = (maxDepth: number) => ({
 });
 
 describe('quarantine', () => {
-  it('lists by reason, key and run, shows the bytes, and takes corrected ones; undoing that brings the piece back', async () => {
+  it('filters and shows quarantine entries, replays a corrected one, and restores it when the replay is rolled back', async () => {
     await fixture.put('t+0+0000000007.json', '{"a":1}\n{"a":\n{"a":3}');
     await fixture.put('dup.json', '{"a":1,"a":2}');
     const first = await fixture.run();
@@ -75,7 +75,7 @@ describe('quarantine', () => {
     expect(await listQuarantine(fixture.deps, table)).toHaveLength(2);
   });
 
-  it('replays after a fix exactly once, at its place, also when two do it at a time, and in each table that the source goes to', async () => {
+  it('replays an entry exactly once per table at its original position, even with concurrent replays', async () => {
     await fixture.put('t+0+0000000007.json', `{"a":1}\n${deep(9)}\n{"a":3}`);
     await fixture.put('packed.json.gz', gzipSync(deep(7)));
     const limits = withDepth(5);
@@ -125,8 +125,8 @@ describe('quarantine', () => {
   }, 60_000);
 });
 
-describe('one run at a time', () => {
-  it("says who holds the table, replaces a holder that died, and refuses a zombie's late commit, of which nothing is seen", async () => {
+describe('table lease', () => {
+  it('names the lease holder, replaces a dead holder, and rejects the late commit of a zombie run', async () => {
     await fixture.put('a.json', '{"a":1}');
     await fixture.put('bad.json', '{');
     const lease = { name: leaseName(table), holder: 'consolidate@other:1', ttlMs: 60_000 };

@@ -60,7 +60,7 @@ const run = async (at: string) => {
 const statusOf = (url: string) =>
   pipelineStatus({ ...fixture.deps, env: { SOURCE_URL: url }, pipelines: [pipeline] }, pipeline, []);
 
-it('a PostgreSQL table by logical replication: rows, changes and deletes, each once, with every digit', async () => {
+it('replicates the rows, updates and deletes of a PostgreSQL table exactly once and at full precision', async () => {
   await source.run('CREATE TABLE contas (id bigint PRIMARY KEY, saldo numeric NOT NULL)');
   await source.run('CREATE PUBLICATION lastro FOR TABLE contas');
   expect(await statusOf(source.url)).toMatchObject({ hold: null, holdError: null });
@@ -123,7 +123,7 @@ it('a PostgreSQL table by logical replication: rows, changes and deletes, each o
   ).toHaveLength(5);
 }, 120_000);
 
-it('status, metrics and alerts tell what the source keeps: a slot that is not read fills its disk', async () => {
+it('reports the WAL retained by an unread slot in the status, metrics and alerts', async () => {
   const env = { SOURCE_URL: source.url };
   const [db, clock] = [database.pool, () => new Date()];
   const alerts = async (): Promise<string[]> => {

@@ -18,7 +18,7 @@ afterAll(async () => {
   await source.close();
 });
 
-it('fails a statement that waits for an answer', async () => {
+it('fails a pending statement when the source host disappears', async () => {
   const answer = withClient(proxy.url, async (db) => {
     setTimeout(proxy.lose, 200);
     return db.query('SELECT pg_sleep(1)');
@@ -27,7 +27,7 @@ it('fails a statement that waits for an answer', async () => {
   proxy.comeBack();
 }, 60_000);
 
-it('fails the reading of a log', async () => {
+it('fails a WAL read when the source host disappears', async () => {
   const { read } = pgLogicalSource({ urlFrom: 'SOURCE_URL', table: 't', publication: 'p' });
   const signal = AbortSignal.timeout(60_000);
   const request = { from: new Date(), to: new Date(), slice: {}, watermark: null, signal };

@@ -92,7 +92,7 @@ describe('pgoutput', () => {
     });
   });
 
-  it('refuses what is cut or unknown', () => {
+  it('rejects truncated and unknown messages', () => {
     const whole = message('I', int32(7), 'N', int16(1), value('abc'));
     for (let length = 1; length < whole.length; length++) {
       expect(() => decodeMessage(whole.subarray(0, length))).toThrow('expected');
@@ -107,7 +107,7 @@ describe('pgoutput', () => {
     expect(() => parseLsn('16-B374D848')).toThrow('such as 16/B374D848');
   });
 
-  it('keeps values as PostgreSQL writes them, but for booleans and times', () => {
+  it('keeps the PostgreSQL text form of values, except for booleans and timestamps', () => {
     expect(recordValue(16, 't')).toBe(true);
     expect(recordValue(1700, '12.50')).toBe('12.50');
     expect(recordValue(20, '9007199254740993')).toBe('9007199254740993');

@@ -86,8 +86,8 @@ const dropSlot = (): Promise<unknown> =>
     `SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = 'lastro_public_${table}'`,
   );
 
-describe('a table by logical replication', () => {
-  it('reads the table first, then inserts, updates, deletes and truncates, each once', async () => {
+describe('pgLogicalSource', () => {
+  it('reads a snapshot first, then each insert, update, delete and truncate exactly once', async () => {
     await source.run(`INSERT INTO ${table} SELECT i, 'n' || i, i + 0.50 FROM generate_series(1, 7) i`);
     const first = await readWindow(logical({ pageRows: 3 }), null);
     expect(first.rows.map(({ _op }) => _op)).toEqual(Array(7).fill('snapshot'));
@@ -112,7 +112,7 @@ describe('a table by logical replication', () => {
     await dropSlot();
   });
 
-  it('starts again at any page, also within a transaction, without loss or duplicates', async () => {
+  it('resumes at any page, even inside a transaction, without loss or duplicates', async () => {
     await source.run(`INSERT INTO ${table} SELECT i, 'n', 0 FROM generate_series(1, 10) i`);
     const first = await readWindow(logical({ pageRows: 4 }), null);
     await source.run(`BEGIN; INSERT INTO ${table} SELECT i, 'm', 1 FROM generate_series(11, 35) i; COMMIT`);
@@ -129,7 +129,7 @@ describe('a table by logical replication', () => {
     await dropSlot();
   });
 
-  it('confirms only what is committed, and then the source forgets it', async () => {
+  it('advances the slot only when a watermark is acknowledged', async () => {
     const from = logical();
     const first = await readWindow(from, null);
     await source.run(`INSERT INTO ${table} VALUES (1, 'a', 1)`);
@@ -152,7 +152,7 @@ describe('a table by logical replication', () => {
     await dropSlot();
   });
 
-  it('has the value of what an update did not send: from the whole old row, or read afterwards', async () => {
+  it('recovers unsent TOAST values from the full old row or by a later lookup', async () => {
     const long = (letter: string): string =>
       `(SELECT string_agg(md5('${letter}' || i), '') FROM generate_series(1, 400) i)`;
     await source.run(`ALTER TABLE ${table} ALTER nota SET STORAGE EXTERNAL`);
@@ -205,7 +205,7 @@ describe('a table by logical replication', () => {
     await dropSlot();
   });
 
-  it('gives the state of the table, whatever was done to it, however it is cut', async () => {
+  it('reproduces the table state for any sequence of operations and any page size', async () => {
     const operation = fc.oneof(
       fc.tuple(fc.constant('upsert'), fc.integer({ min: 1, max: 8 }), fc.string({ maxLength: 5 })),
       fc.tuple(fc.constant('delete'), fc.integer({ min: 1, max: 8 }), fc.constant('')),
@@ -245,8 +245,8 @@ describe('a table by logical replication', () => {
   }, 60_000);
 });
 
-describe('a slot', () => {
-  it('that is gone, moved on, or given up by the source is said to be lost', async () => {
+describe('replication slot', () => {
+  it('reports a lost slot if it was dropped, advanced by another client or invalidated', async () => {
     const from = logical();
     const first = await readWindow(from, null);
     await source.run(`INSERT INTO ${table} VALUES (1, 'a', 1)`);
@@ -267,7 +267,7 @@ describe('a slot', () => {
     await dropSlot();
   }, 60_000);
 
-  it('is read with no more than REPLICATION and SELECT', async () => {
+  it('needs only the REPLICATION and SELECT privileges', async () => {
     await source.run(
       `CREATE ROLE leitor_${table} LOGIN REPLICATION PASSWORD 'segredo'; GRANT SELECT ON ${table} TO leitor_${table};
        INSERT INTO ${table} VALUES (1, 'a', 1)`,
@@ -289,7 +289,7 @@ describe('a slot', () => {
     await dropSlot();
   });
 
-  it('needs a publication of all changes, with the table, and a key', async () => {
+  it('requires a primary key and a publication that covers all changes of the table', async () => {
     const read = (publication: string, of: string = table): Promise<unknown> =>
       readWindow(pgLogicalSource({ urlFrom: 'SOURCE_URL', table: of, publication }), null);
     await expect(read('none')).rejects.toThrow(`CREATE PUBLICATION "none" FOR TABLE "public"."${table}"`);
@@ -313,12 +313,12 @@ describe('a slot', () => {
   });
 });
 
-describe('a table by a cursor', () => {
+describe('pgCursorSource', () => {
   const cursor = (more: { pageRows?: number; overlap?: string } = {}): CustomSource =>
     pgCursorSource({ urlFrom: 'SOURCE_URL', table, cursor: 'em', overlap: '10 minutes', ...more });
   beforeEach(() => source.run(`ALTER TABLE ${table} ADD em timestamptz`));
 
-  it('reads what is new or changed, in pages, and again what lies within the overlap', async () => {
+  it('reads new and changed rows in pages, and rereads rows within the overlap', async () => {
     await source.run(
       `INSERT INTO ${table} SELECT i, 'n', 0, '2024-01-01 00:00Z'::timestamptz + i / 2 * interval '1 minute' FROM generate_series(1, 25) i`,
     );
@@ -336,12 +336,12 @@ describe('a table by a cursor', () => {
     ]);
   });
 
-  it('says that rows without a cursor would never be read', async () => {
+  it('fails if any row has a null cursor value', async () => {
     await source.run(`INSERT INTO ${table} VALUES (1, 'n', 0, NULL)`);
     await expect(readWindow(cursor(), null)).rejects.toThrow('em is null in 1 rows');
   });
 
-  it('takes numbers too', async () => {
+  it('accepts a numeric cursor column', async () => {
     await source.run(`INSERT INTO ${table} SELECT i, 'n', 0, now() FROM generate_series(1, 5) i`);
     const byId = pgCursorSource({ urlFrom: 'SOURCE_URL', table, cursor: 'id', overlap: '1' });
     const first = await readWindow(byId, null);

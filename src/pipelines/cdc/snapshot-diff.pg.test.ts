@@ -32,8 +32,8 @@ const diff = (before: readonly Place[] | undefined, after: readonly Place[]) =>
 const changes = () =>
   allRows(session.connection, 'SELECT operacao, id, antes, depois, colunas FROM mudancas ORDER BY id');
 
-describe('the difference of two snapshots', () => {
-  it('is what was inserted, updated and deleted, with the rows before and after', async () => {
+describe('diffSnapshots', () => {
+  it('finds inserted, updated and deleted rows, with their values before and after', async () => {
     const before = [
       { id: 1, nome: 'São Paulo' },
       { id: 2, nome: "Olhos-d'Água" },
@@ -75,7 +75,7 @@ describe('the difference of two snapshots', () => {
     expect(await diff(after, after)).toEqual({ inserted: 0, updated: 0, deleted: 0 });
   });
 
-  it('brings the one to the other, whatever they are', async () => {
+  it('derives changes that turn any snapshot into any other', async () => {
     const snapshot = fc.uniqueArray(
       fc.record({ id: fc.integer({ min: 1, max: 12 }), nome: fc.option(fc.constantFrom('a', 'b', "c'")) }),
       { selector: ({ id }) => id },
@@ -95,7 +95,7 @@ describe('the difference of two snapshots', () => {
     );
   });
 
-  it('is not believed of an empty or a much smaller snapshot', () => {
+  it('rejects an empty or much smaller snapshot', () => {
     expect(() => guardSnapshot({ before: 10, after: 0 })).toThrow('expected at least');
     expect(() => guardSnapshot({ before: 10, after: 4 })).toThrow('has 4 rows, expected at least 5');
     expect(() => guardSnapshot({ before: 0, after: 0 })).toThrow('expected at least');
@@ -104,7 +104,7 @@ describe('the difference of two snapshots', () => {
     guardSnapshot({ before: 10, after: 4 }, { minShare: 0.4 });
   });
 
-  it('is not derived from a snapshot with a key twice', async () => {
+  it('rejects a snapshot with a duplicate key', async () => {
     await expect(
       diff(
         [],
@@ -116,7 +116,7 @@ describe('the difference of two snapshots', () => {
     ).rejects.toThrow('1 keys are duplicated');
   });
 
-  it('takes snapshots that are larger than its memory', async () => {
+  it('compares snapshots that exceed the memory limit', async () => {
     const rows = 100_000;
     const text = 'md5(i::VARCHAR) || md5((i + 1)::VARCHAR) || md5((i + 2)::VARCHAR)';
     const small = await openDuckDb({ memoryLimit: '30MB' });
@@ -137,7 +137,7 @@ describe('the difference of two snapshots', () => {
   });
 });
 
-describe('kept changes', () => {
+describe('changes table', () => {
   let database: TestDatabase;
   let lake: TestLake;
   beforeAll(async () => {
@@ -149,7 +149,7 @@ describe('kept changes', () => {
     await database.drop();
   });
 
-  it('are in the table once, however often a run is repeated', async () => {
+  it('stores the changes of a run once, even if the run is repeated', async () => {
     const deps = { lake: lake.lake, session };
     const stage = async () => {
       await diff(

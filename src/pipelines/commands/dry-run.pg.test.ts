@@ -58,7 +58,7 @@ afterAll(async () => {
 });
 
 describe('pipeline run --dry-run', { timeout: 120_000 }, () => {
-  it('--limit previews only the first windows', async () => {
+  it('previews only the first windows with --limit', async () => {
     const all = await preview();
     expect(all?.windows.length).toBeGreaterThan(2);
     expect(await preview('--limit', '2')).toMatchObject({
@@ -68,7 +68,7 @@ describe('pipeline run --dry-run', { timeout: 120_000 }, () => {
     });
   });
 
-  it('--rebuild previews the rebuild', async () => {
+  it('previews the rebuild with --rebuild', async () => {
     expect((await preview())?.rebuild).toEqual([]);
     expect((await preview('--rebuild'))?.rebuild).toMatchObject([
       { cadence: 'daily', from: expect.stringContaining('2024-01-01') },
@@ -78,7 +78,7 @@ describe('pipeline run --dry-run', { timeout: 120_000 }, () => {
     expect(stdout).not.toContain('model changed');
   });
 
-  it('--layer gold previews no windows and no rebuild', async () => {
+  it('previews no windows and no rebuild with --layer gold', async () => {
     expect(await preview('--layer', 'gold', '--rebuild')).toMatchObject({
       windows: [],
       calls: 0,
@@ -90,7 +90,7 @@ describe('pipeline run --dry-run', { timeout: 120_000 }, () => {
     expect(stdout).toContain('stale gold tables will be refreshed');
   });
 
-  it('--layer leaves out the changes of the other layer', async () => {
+  it('omits the changes of the other layer with --layer', async () => {
     await call('run', 'rates', '--layer', 'gold');
     await edit('avg(taxa)', 'avg(taxa * 2)');
     const gold = { goldChanged: ['rates_mensal'], changes: [{ table: 'gold.rates_mensal' }] };

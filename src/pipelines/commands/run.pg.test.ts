@@ -71,7 +71,7 @@ type RunResult = {
 }[];
 
 describe('lastro pipeline', () => {
-  it('new writes a file that works without touching src/', async () => {
+  it('generates a pipeline file that runs without changes to src/', async () => {
     await call('new', 'rates', '--folder', folder());
     await edit("from: '2024-01-01'", "from: '2024-01-01', catchUpSpan: 20000, requestSpan: 20000");
     const listed = await json<{ name: string; own: boolean }[]>('list');
@@ -89,7 +89,7 @@ describe('lastro pipeline', () => {
     });
   }, 120_000);
 
-  it('quarantine: a row that breaks the contract is shown with its answer, and replayed once after a fix', async () => {
+  it('shows a quarantined row with its response, and replays it once after the contract is fixed', async () => {
     rates = { ...rates, '2024-01-03': '5.1234567' };
     await edit('budget: { share: 0.05 }', 'budget: { rows: 10 }');
     await json('backfill', 'rates', '--from', '2024-01-01', '--to', '2024-02-01');
@@ -130,7 +130,7 @@ describe('lastro pipeline', () => {
     });
   }, 120_000);
 
-  it('rollback returns silver and its watermark, shows the holes, and --refill takes them again', async () => {
+  it('rolls back silver and its watermark, reports the holes, and reloads them with --refill', async () => {
     const [status] = await json<{ lastRuns: { runId: string }[] }[]>('status', 'rates');
     const runs = await listRuns(database.pool, { kinds: ['pipeline'], subject: 'rates' });
     const first = runs.findLast(({ source }) => source === 'daily')?.runId;
@@ -158,7 +158,7 @@ describe('lastro pipeline', () => {
     expect((await call('status', 'rates')).stdout).toContain('0 holes');
   }, 120_000);
 
-  it('lineage says where a gold column comes from, also as OpenLineage', async () => {
+  it('shows the lineage of a gold table as text and as OpenLineage events', async () => {
     expect((await call('lineage', 'gold.rates_mensal')).stdout).toContain('silver.rates');
     const lines = (await call('lineage', 'rates', '--openlineage')).stdout.trim().split('\n');
     expect(lines.map((line) => (JSON.parse(line) as { job: { name: string } }).job.name)).toContain(
@@ -166,7 +166,7 @@ describe('lastro pipeline', () => {
     );
   });
 
-  it('a broken file of the user is named and skipped: the others go on, and only what names it fails', async () => {
+  it('reports and skips a broken pipeline file, and fails only the commands that need it', async () => {
     const broken = {
       'types.ts': 'export default ({ definePipeline }) => definePipeline({ name: 3',
       'nothing.ts': 'export default 5;',
@@ -211,7 +211,7 @@ describe('lastro pipeline', () => {
     await Promise.all(Object.keys(broken).map((name) => rm(join(folder(), name))));
   }, 120_000);
 
-  it('wrong calls say what was expected', async () => {
+  it('explains the expected arguments on invalid usage', async () => {
     await expect(call('run')).rejects.toThrow('--all');
     await expect(call('run', 'nope')).rejects.toThrow('unknown pipeline "nope"');
     await expect(call('new', 'Bad-Name')).rejects.toThrow('lower-case');

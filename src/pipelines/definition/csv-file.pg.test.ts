@@ -61,14 +61,14 @@ it.each([
   'linhas-vazias',
   'formato-moeda',
   'outro-separador',
-])('reads %s.csv as the clean file', async (file) => {
+])('reads the same rows from %s.csv as from the clean file', async (file) => {
   await copyFile(new URL(`../../../test/fixtures/files/pipeline/${file}.csv`, import.meta.url), path);
   const name = file.replaceAll('-', '_');
   expect((await run(carteira(name))).windows).toMatchObject([{ state: 'done' }]);
   expect(await rows(name)).toEqual(clean.slice(0, file === 'outro-separador' ? 1 : 2));
 });
 
-it('reads a changed file again on the same day, also after a faulty one', async () => {
+it('rereads a changed file on the same day, even after an invalid version', async () => {
   const pipeline = carteira('changed');
   await writeFile(path, `${header}A-1;1,00;1;05/03/2026\n`);
   await run(pipeline);
@@ -82,7 +82,7 @@ it('reads a changed file again on the same day, also after a faulty one', async 
   expect((await run(pipeline)).windows[0]?.error).toMatch(/bad_file .*line 2: expected 4 cells, found 5/);
 });
 
-it('takes declared names for a file without a header', async () => {
+it('uses the declared column names for a file without a header', async () => {
   await writeFile(path, 'A-1;1.250,50;800;05/03/2026\n');
   expect((await run(carteira('headless'))).windows[0]?.error).toContain('declare `columns`');
   await run(carteira('headless', { columns: ['contrato', 'valor', 'cotas', 'vencimento'] }));
@@ -149,19 +149,19 @@ it.each([undefined, 'common'] as const)('reads a rate with a decimal comma (rule
   expect(await typed('id\ttaxa\n1\t1,250\n', silver, { decimal: ',' })).toEqual(['1.2500']);
 });
 
-it('reads 5.077 as a rate without the common rules, also beside an odd comma', async () => {
+it('reads 5.077 as a rate without the common rules, even if one value has a decimal comma', async () => {
   const lines = Array.from({ length: 20 }, (_, id) => `${id};5.077\n`).join('');
   expect(await typed(`id;taxa\n${lines}20;5,1\n`, { columns: rate })).toEqual(Array(20).fill('5.0770'));
 });
 
-it('gives the names, documents and rejections of a load under the common rules', async () => {
+it('applies the column names, document padding and rejections of lastro load under the common rules', async () => {
   const columns = { cpf: { type: 'string' }, c_2a_via: { type: 'decimal(18,2)' } } as const;
   const text = 'Id;CPF;2a Via\n1;1234567890;1,50\n2;1234567890;1.5\n';
   expect(await typed(text, { columns, rules: 'common' }, { decimal: ',' })).toEqual(['01234567890', '1.50']);
 });
 
 it.each([undefined, 'common'] as const)(
-  'detects the conventions under a title with a dot (rules: %s)',
+  'detects number and date formats in a column whose header contains a dot (rules: %s)',
   async (rules) => {
     const columns = {
       total: { type: 'decimal(18,2)', from: 'Vl. Total' },
@@ -173,7 +173,7 @@ it.each([undefined, 'common'] as const)(
 );
 
 it.each([undefined, 'common'] as const)(
-  'asks for the mark of a cell that is also kept as text (rules: %s)',
+  'requires a declared decimal mark for a cell that is also stored as text (rules: %s)',
   async (rules) => {
     const text = 'id;valor\n1;1.250\n2;12,50\n';
     const [bruto, valor] = [{ type: 'string', from: 'valor' }, { type: 'decimal(18,2)' }] as const;
@@ -185,7 +185,7 @@ it.each([undefined, 'common'] as const)(
   },
 );
 
-it('names empty and repeated titles as a load does under the common rules', async () => {
+it('names empty and duplicate headers like lastro load under the common rules', async () => {
   const columns = {
     column_1: { type: 'long' },
     valor: { type: 'double' },
@@ -198,7 +198,7 @@ it('names empty and repeated titles as a load does under the common rules', asyn
   ]);
 });
 
-it('finds the field that marks a deletion whatever its case', async () => {
+it('matches the deletion marker field case-insensitively', async () => {
   const silver = {
     columns: { nome: { type: 'string' } },
     rules: 'common',

@@ -86,7 +86,7 @@ const shown = async (pipeline: Pipeline): Promise<string[]> =>
   );
 
 describe('windows', () => {
-  it('catch up after downtime, as many as may go together in one request, and plan says so before', async () => {
+  it('catches up after downtime with several windows per request, as the plan predicts', async () => {
     const pipeline = withGold(make('catchup'));
     fixture.setClock('2024-01-02T02:00:00Z');
     await fixture.run(pipeline);
@@ -105,7 +105,7 @@ describe('windows', () => {
     expect(await fixture.rows('gold.catchup_dia', 'count(*) AS n')).toEqual([{ n: '6' }]);
   });
 
-  it('a hole made on purpose is shown and stays until it is refilled; a gap nobody planned fills itself', async () => {
+  it('keeps a deliberate hole until it is refilled, and fills an unplanned gap automatically', async () => {
     const pipeline = make('holes');
     fixture.setClock('2024-01-03T02:00:00Z');
     const [hole] = (
@@ -135,7 +135,7 @@ describe('windows', () => {
     expect(await shown(pipeline)).toEqual(['daily 01-01T00–01-02T00 done', 'daily 01-02T00–01-03T00 done']);
   });
 
-  it('hourly and daily ones overlap: the same rows, whichever comes first', async () => {
+  it('produces the same rows from overlapping hourly and daily windows in either order', async () => {
     const both: Cadence[] = [daily, { every: 'hour', from: '2024-01-02', catchUpSpan: 12 }];
     const [one, other] = [withGold(make('both_a', both)), withGold(make('both_b', both))];
     fixture.setClock('2024-01-03T00:30:00Z');
@@ -151,7 +151,7 @@ describe('windows', () => {
     expect(await fixture.rows('gold.both_a_dia')).toEqual(await fixture.rows('gold.both_b_dia'));
   });
 
-  it('a backfill that fails leaves everything as it was, and one that passes merges', async () => {
+  it('leaves silver and the ledger unchanged after a failed backfill, and merges a successful one', async () => {
     const pipeline = make('again');
     fixture.setClock('2024-01-04T02:00:00Z');
     await fixture.run(pipeline);
@@ -169,7 +169,7 @@ describe('windows', () => {
     expect(await fixture.rows('silver.again')).toEqual(before);
   });
 
-  it('of full snapshots leave no gap after downtime: a later one makes up for those that were missed', async () => {
+  it('covers the windows missed during downtime with the next full snapshot', async () => {
     const pipeline = definePipeline({
       ...make('whole'),
       source: {
@@ -188,7 +188,7 @@ describe('windows', () => {
     expect((await fixture.run(pipeline)).windows).toEqual([]);
   });
 
-  it('of pipelines whose gold is one table may run side by side', async () => {
+  it('runs two pipelines concurrently that feed the same gold table', async () => {
     const shared = definePipeline({
       ...make('lado_a'),
       gold: [
@@ -211,7 +211,7 @@ describe('windows', () => {
     ]);
   });
 
-  it('whose runs were killed until no attempt was left become holes, and keep no other from being taken', async () => {
+  it('turns a window into a hole once killed runs have used up its attempts, and still loads later windows', async () => {
     const pipeline = make('morta');
     const windows = [{ from: new Date('2024-01-01'), to: new Date('2024-01-02') }];
     await transaction(database.pool, (tx) =>
@@ -226,7 +226,7 @@ describe('windows', () => {
     expect(await shown(pipeline)).toEqual(['daily 01-01T00–01-02T00 hole', 'daily 01-02T00–01-03T00 done']);
   });
 
-  it('of gold that becomes incremental go on: its table has no partitions yet', async () => {
+  it('keeps refreshing an unpartitioned gold table after it becomes incremental', async () => {
     for (const [day, incremental] of [false, true, true].entries()) {
       fixture.setClock(`2024-01-0${day + 2}T02:00:00Z`);
       expect((await fixture.run(withGold(make('partes'), incremental))).gold).toMatchObject([
@@ -236,7 +236,7 @@ describe('windows', () => {
     expect(await fixture.rows('gold.partes_dia', 'count(*) AS n')).toEqual([{ n: '3' }]);
   });
 
-  it('one run of a pipeline at a time', async () => {
+  it('allows only one run of a pipeline at a time', async () => {
     const pipeline = make('held');
     await acquireLease(database.pool, {
       name: runLease('pipeline', 'held'),
@@ -246,7 +246,7 @@ describe('windows', () => {
     await expect(fixture.run(pipeline)).rejects.toThrow(LeaseHeldError);
   });
 
-  it('a model that changed makes silver anew without asking the API', async () => {
+  it('rebuilds silver without calling the API when the model changes', async () => {
     const pipeline = withGold(make('model'));
     fixture.setClock('2024-01-03T02:00:00Z');
     await fixture.run(pipeline);
@@ -273,7 +273,7 @@ describe('windows', () => {
 });
 
 describe('schedules', () => {
-  it('start a run where the last scheduled time left something due, once, and also after downtime', async () => {
+  it('queues one run per scheduled time that has due windows, also after downtime', async () => {
     const queued: unknown[] = [];
     const jobs = {
       enqueue: async (_: unknown, { name }: Queue<object>, data: unknown, options: unknown) => {
@@ -293,7 +293,7 @@ describe('schedules', () => {
     expect(await lookAt('2024-06-02T17:31:00Z')).toContainEqual(sgs);
   });
 
-  it('go by the clocks of the zone', () => {
+  it('evaluates cron expressions in the given time zone', () => {
     const at = (cron: string, now: string): string =>
       lastTime(cron, 'America/Sao_Paulo', new Date(now)).toISOString();
     expect(at('0 2 * * *', '2024-01-03T04:59:59Z')).toBe('2024-01-02T05:00:00.000Z');
@@ -303,7 +303,7 @@ describe('schedules', () => {
   });
 });
 
-it('of days in a zone miss none of its hours', async () => {
+it('aligns daily windows with the days of the time zone', async () => {
   const pipeline = definePipeline({ ...make('fuso'), zone: 'America/Sao_Paulo' });
   calls.length = 0;
   // It is 23:00 on January 2 in São Paulo, so that day is not due yet.
@@ -317,7 +317,7 @@ it('of days in a zone miss none of its hours', async () => {
   ]);
 });
 
-it('a rollback finds the windows of its runs, however many there were before', async () => {
+it('finds the windows of a rolled-back run among thousands of earlier ones', async () => {
   const pipeline = make('antiga');
   fixture.setClock('2024-01-02T02:00:00Z');
   const [window] = (await fixture.run(pipeline)).windows;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nextLink } from './link-header.ts';
 
-it('finds the next page among other links, however they are written', () => {
+it('finds the next link in a Link header despite other links, quoting and case', () => {
   const found: [string, string | null][] = [
     ['<http://x/2>; rel="next", <http://x/9>; rel="last"', 'http://x/2'],
     [
@@ -20,7 +20,7 @@ it('finds the next page among other links, however they are written', () => {
   for (const [header, next] of found) expect(nextLink(header), header).toBe(next);
 });
 
-it('looks at a hostile header once', () => {
+it('parses a malicious Link header in linear time', () => {
   // A regular expression that restarts at each `<` would take minutes on these.
   for (const part of ['<', '<a>', '<a>;', '<a>;"', '<a>; rel= ', '<a>; rel="prev ', ' ', '<a>; rel="\\']) {
     expect(nextLink(part.repeat(1_000_000 / part.length)), part).toBeNull();

@@ -43,7 +43,7 @@ const make = (name: string, source: Partial<HttpSource>, rest: Partial<PipelineD
 
 const parameter = (url: string, name: string): number => Number(new URL(url).searchParams.get(name));
 
-describe('rows that are removed while one pages', () => {
+describe('rows removed during pagination', () => {
   /** An API that removes its first row after each of the first `times` requests, ending with seven rows. */
   const shrinking = (times: number, respond: (url: string, rows: { id: number }[]) => unknown): TestApi => {
     let left = times;
@@ -60,7 +60,7 @@ describe('rows that are removed while one pages', () => {
   };
   const pages = { path: '/?o={offset}', pagination: { kind: 'offset', size: 3 } } as const;
 
-  it('by offset, are noticed by the record that two pages share: the window is read anew, whole', async () => {
+  it('detects moved rows by the overlapping record of offset pages, and rereads the whole window', async () => {
     api = shrinking(1, byOffset);
     const { windows } = await fixture.run(make('deslocada', pages));
     expect(windows).toMatchObject([{ state: 'done', report: { records: 7, added: 7 } }]);
@@ -68,7 +68,7 @@ describe('rows that are removed while one pages', () => {
     expect(refused.filter(({ recusada }) => recusada === 'moved')).toHaveLength(1);
   });
 
-  it('again and again, fail the window: a row may be missing', async () => {
+  it('fails the window if rows keep moving during pagination', async () => {
     api = shrinking(50, byOffset);
     const { windows } = await fixture.run(make('inquieta', pages));
     expect(windows).toMatchObject([
@@ -81,7 +81,7 @@ describe('rows that are removed while one pages', () => {
   it.each([
     ['the total', 'total'],
     ['the page before, where there is no total', undefined],
-  ])('by number, are noticed by %s', async (_, total) => {
+  ])('detects moved rows in numbered pages by %s', async (_, total) => {
     api = shrinking(1, (url, rows) => {
       const from = (parameter(url, 'p') - 1) * 3;
       return { total: rows.length, items: rows.slice(from, from + 3) };
@@ -92,7 +92,7 @@ describe('rows that are removed while one pages', () => {
   });
 });
 
-it('a next page that is no address fails the window, and the next run begins anew', async () => {
+it('fails the window on an invalid next-page URL, and restarts it in the next run', async () => {
   const pipeline = make('sem_rumo', { records: 'items', pagination: { kind: 'link', at: 'next' } });
   api = () => jsonResponse({ items: [{ id: 1 }], next: 'http://[' });
   expect((await fixture.run(pipeline)).windows).toMatchObject([{ state: 'failed' }]);
@@ -100,7 +100,7 @@ it('a next page that is no address fails the window, and the next run begins ane
   expect((await fixture.run(pipeline)).windows).toMatchObject([{ state: 'done' }]);
 });
 
-it('client credentials: one token until it expires or is refused; bronze has neither it nor the secret', async () => {
+it('reuses an OAuth token until it is rejected, and stores neither token nor secret in bronze', async () => {
   const asked: string[] = [];
   let good = 't1';
   api = ({ url, headers, body }) => {
@@ -128,7 +128,7 @@ it('client credentials: one token until it expires or is refused; bronze has nei
   expect(bronze).not.toMatch(/Bearer|cret|t1/);
 });
 
-it('a backfill of full lists: each has its place in history, though it is asked for today', async () => {
+it('dates backfilled full lists by their windows in the history table', async () => {
   const prices: Record<string, number> = {
     '2024-01-01': 1,
     '2024-01-02': 1,
@@ -161,7 +161,7 @@ it('a backfill of full lists: each has its place in history, though it is asked 
   ]);
 });
 
-it('small files are joined, also while a merge replaces them, and silver can be made anew', async () => {
+it('compacts small files, even during a merge, and can still rebuild silver', async () => {
   api = ({ url }) => jsonResponse([{ id: parameter(url, 'd'), valor: 1 }]);
   const pipeline = make(
     'miuda',
@@ -204,7 +204,7 @@ it('small files are joined, also while a merge replaces them, and silver can be 
   expect(await fixture.rows('silver.miuda', 'sum(valor) AS soma')).toEqual([{ soma: '6' }]);
 });
 
-it('a rate limit holds across windows', async () => {
+it('applies a rate limit across windows', async () => {
   api = () => jsonResponse([]);
   const pipeline = make(
     'devagar',
@@ -217,7 +217,7 @@ it('a rate limit holds across windows', async () => {
   expect([windows.length, waits.length]).toEqual([3, 2]);
 });
 
-it('a run that is cancelled does not wait for a source that never answers', async () => {
+it('cancels a run without waiting for a source that never responds', async () => {
   const ending = new AbortController();
   const read = (): Promise<never> => {
     ending.abort(new Error('enough'));

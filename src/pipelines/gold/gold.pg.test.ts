@@ -41,7 +41,7 @@ const addOrder = async (id: number): Promise<void> => {
   ]);
 };
 
-it('builds a model that reads no silver table, and refreshes it after any commit to what it reads', async () => {
+it('builds a model that reads no silver table, and refreshes it after any commit to its inputs', async () => {
   const gold = [
     { name: 'ordens', key: ['n'], sql: 'SELECT count(*) AS n FROM gold.envelopes; -- all of them' },
     { name: 'dobro', key: ['n'], sql: 'SELECT 2 * n AS n FROM gold.ordens' },
@@ -74,7 +74,7 @@ it('builds a model that reads no silver table, and refreshes it after any commit
   expect(await fixture.rows('gold.dobro')).toEqual([{ n: '8' }]);
 });
 
-it("refuses a table of Lastro's, of another pipeline or of another engine, and leaves it as it was", async () => {
+it('refuses to overwrite a table owned by Lastro, another pipeline or another engine', async () => {
   const named = (name: string) =>
     changingTable(fixture, `usa_${name}`, { gold: [{ name, key: ['x'], sql: 'SELECT 1 AS x' }] });
   await addOrder(5);
@@ -96,7 +96,7 @@ it("refuses a table of Lastro's, of another pipeline or of another engine, and l
   );
 });
 
-it('closes new tables unless their definition names the readers, and keeps those of older tables', async () => {
+it('restricts new tables unless their definition names the readers, and keeps the access of older tables', async () => {
   const engine = await fixture.deps.engine();
   const reads = async (policies: Policies, area: string, table: string): Promise<boolean> => {
     const reader = {
@@ -151,7 +151,7 @@ it('closes new tables unless their definition names the readers, and keeps those
   expect(await readable('CRD01')).toEqual(none);
 });
 
-it('has a worker queue a refresh for a stale model once, and at most every five minutes', async () => {
+it('queues a refresh for a stale model once, and at most every five minutes', async () => {
   await database.pool.query(
     "INSERT INTO sql_models VALUES ('gold.ptax_mensal', '{gold.envelopes}', NULL, 'built', now())",
   );

@@ -18,8 +18,8 @@ const origins = (table: string, field: string): string[] =>
     ({ table: of, column, derivation }) => `${of}.${column} ${derivation}`,
   );
 
-describe('the lineage of pipelines', () => {
-  it('goes from the field of the API to the column of gold', () => {
+describe('pipeline lineage', () => {
+  it('traces columns from the API field to the gold table', () => {
     expect(origins('bronze.series', 'corpo.valor')).toEqual(['source.series.valor IDENTITY']);
     expect(origins('silver.series', 'taxa')).toEqual(['bronze.series.corpo.valor TRANSFORMATION']);
     expect(origins('silver.series', 'fonte')).toEqual(['bronze.series.corpo.origem.nome IDENTITY']);
@@ -30,7 +30,7 @@ describe('the lineage of pipelines', () => {
     expect(datasets.flatMap(({ unresolved }) => unresolved)).toEqual([]);
   });
 
-  it("goes from a stream's events in their own table", async () => {
+  it('traces the columns of a stream pipeline from the bronze table of the stream', async () => {
     const limits = definePipeline({
       name: 'limites',
       about: 'a stream of a test',
@@ -48,7 +48,7 @@ describe('the lineage of pipelines', () => {
     ]);
   });
 
-  it('leaves out gold whose SQL is wrong, and nothing else', async () => {
+  it('omits only the gold tables with invalid SQL', async () => {
     const gold = [{ name: 'quebrada', sql: 'SELEKT 1 FROM silver.outra', key: ['um'] }];
     const found = await pipelineLineage(session.connection, [series, definePipeline({ ...other, gold })]);
     expect(found.flatMap(({ layer, name }) => (layer === 'gold' ? [name] : []))).toEqual([
@@ -57,7 +57,7 @@ describe('the lineage of pipelines', () => {
     ]);
   });
 
-  it('of a pipeline has what follows it, of a table what it is made of', () => {
+  it('selects the downstream datasets for a pipeline, and the upstream datasets for a table', () => {
     const names = (of: string): string[] => lineageOf(datasets, of).map(({ name }) => name);
     expect(names('series')).toEqual([
       'source.series',
@@ -80,7 +80,7 @@ describe('the lineage of pipelines', () => {
     expect(names('nada')).toEqual([]);
   });
 
-  it('reads as a tree', () => {
+  it('formats lineage as a tree', () => {
     expect(lineageText(lineageOf(datasets, 'gold.anual')).split('\n\n').slice(2)).toEqual([
       `silver.series  ← bronze.series
 ├─ serie ← bronze.series.fatia.serie (computed)

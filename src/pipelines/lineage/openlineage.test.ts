@@ -159,8 +159,8 @@ const event = (name: string, more: Partial<Parameters<typeof runEvent>[0]> = {})
   return runEvent({ ...step, ...more }, datasets, places);
 };
 
-describe('events of OpenLineage', () => {
-  it('are as the specification has them, for every step', () => {
+describe('OpenLineage events', () => {
+  it('produces events that conform to the specification for every step', () => {
     const validate = new Ajv2020({ strict: false, allErrors: true }).compile(runEventSchema);
     for (const { name, layer } of datasets) {
       if (layer === 'source') continue;
@@ -174,7 +174,7 @@ describe('events of OpenLineage', () => {
     }
   });
 
-  it('name the lake, the host of the source, and each column with its transformation', () => {
+  it('includes the lake, the source host and the transformation of each column in an event', () => {
     const { inputs, outputs, job, run } = event('gold.mensal');
     expect(job).toMatchObject({ namespace: 'lastro', name: 'series.gold.mensal' });
     expect(run.runId).toBe(runUuid('run_1 gold.mensal'));
@@ -201,7 +201,7 @@ describe('events of OpenLineage', () => {
   });
 });
 
-describe('the events of a run', () => {
+describe('runEvents', () => {
   const at = new Date('2024-01-02T02:00:10Z');
   const window = { runId: 'run_1', cadence: 'daily', from: null, to: null } as const;
   const told = (run: Partial<Parameters<typeof runEvents>[0]>): string[] =>
@@ -209,7 +209,7 @@ describe('the events of a run', () => {
       ({ eventType, eventTime, job }) => `${eventType} ${job.name} ${eventTime.slice(17, 19)}`,
     );
 
-  it('are a start and an end of every step that did something', () => {
+  it('emits a start and an end event for every step that did work', () => {
     const done = { ...window, state: 'done' as const, report: { added: 3, seconds: 4 } };
     const gold = [
       { gold: 'mensal', state: 'done' as const, rows: 1 },
@@ -226,7 +226,7 @@ describe('the events of a run', () => {
     expect(told({})).toEqual([]);
   });
 
-  it('say what failed, and that a rebuild asks no API', () => {
+  it('emits masked failure events, and no bronze events for a rebuild', () => {
     const failed = { ...window, state: 'failed' as const, report: {}, error: 'status 500' };
     expect(told({ windows: [failed] }).filter((text) => text.startsWith('FAIL'))).toHaveLength(2);
     const personal = event('silver.series', { error: 'GET /contas/529.982.247-25: status 500' });
@@ -239,7 +239,7 @@ describe('the events of a run', () => {
   });
 });
 
-describe('a receiver of events', () => {
+describe('lineageReceiver', () => {
   let server: Server;
   let folder: string;
   const got: { path: string | undefined; key: string | undefined; body: string }[] = [];
@@ -264,7 +264,7 @@ describe('a receiver of events', () => {
   });
   const url = (): string => `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-  it('is a server', async () => {
+  it('posts events to a server with the API key', async () => {
     const events = [event('silver.series'), event('gold.mensal')];
     expect(await lineageReceiver({ url: url(), apiKey: 'chave' })(events)).toEqual([]);
     expect(got.map(({ path, key }) => [path, key])).toEqual([
@@ -274,7 +274,7 @@ describe('a receiver of events', () => {
     expect(JSON.parse(got[1]?.body ?? '')).toEqual(JSON.parse(JSON.stringify(events[1])));
   });
 
-  it('or a file that is appended to', async () => {
+  it('appends events to a file', async () => {
     const file = join(folder, 'events.ndjson');
     const send = lineageReceiver({ url: pathToFileURL(file).href });
     await send([event('silver.series')]);
@@ -284,7 +284,7 @@ describe('a receiver of events', () => {
     expect(await nowhere([event('gold.anual')])).toEqual([expect.stringContaining('ENOENT')]);
   });
 
-  it('that is dead, slow or refuses fails nothing, and is said', async () => {
+  it('reports undelivered events without throwing if the server is down, slow or rejects them', async () => {
     const events = [event('silver.series'), event('gold.mensal')];
     const dead = await lineageReceiver({ url: 'http://127.0.0.1:9' })(events);
     expect(dead).toHaveLength(2);

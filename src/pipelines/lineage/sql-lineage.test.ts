@@ -30,8 +30,8 @@ const influences = async (sql: string): Promise<string[]> =>
     .map(({ table, column, influence }) => `${table}.${column} ${influence}`)
     .sort();
 
-describe('the lineage of SQL', () => {
-  it('tells taking over, computing and aggregating apart', async () => {
+describe('sqlLineage', () => {
+  it('distinguishes copied, computed and aggregated columns', async () => {
     expect(
       await columns(
         `SELECT a, T.b AS c, CAST(date_trunc('month', dia) AS DATE) AS mes, sum(a * b) AS soma, count(*), 1 AS um,
@@ -75,7 +75,7 @@ describe('the lineage of SQL', () => {
     ).toEqual({ n: 's.t.a TRANSFORMATION' });
   });
 
-  it('expands stars, and columns named from others', async () => {
+  it('expands stars and resolves references to earlier aliases', async () => {
     expect(await columns('SELECT * EXCLUDE (dia) REPLACE (a + 1 AS a) FROM s.t')).toEqual({
       a: 's.t.a TRANSFORMATION',
       b: 's.t.b IDENTITY',
@@ -94,7 +94,7 @@ describe('the lineage of SQL', () => {
     });
   });
 
-  it('tells what decides over rows: filters, joins, groups, orders, windows, conditions', async () => {
+  it('reports the columns used in filters, joins, grouping, ordering, windows and conditions', async () => {
     expect(
       await influences(`
         SELECT CASE WHEN t.b > 0 THEN a END AS c, row_number() OVER (PARTITION BY dia) AS n, count(*) FILTER (WHERE t.a > 1) AS f
@@ -115,7 +115,7 @@ describe('the lineage of SQL', () => {
     ]);
   });
 
-  it('takes the only table whose columns are not known for the owner of a name, and says what it could not follow', async () => {
+  it('attributes an unknown name to the only table with unknown columns, and reports unresolved names', async () => {
     expect(await columns('SELECT x, t.a FROM s.t t, s.outra o')).toEqual({
       x: 's.outra.x IDENTITY',
       a: 's.t.a IDENTITY',
@@ -125,7 +125,7 @@ describe('the lineage of SQL', () => {
     expect(lost.tables).toEqual(['s.t', 's.outra', 's.terceira']);
   });
 
-  it('refuses what is no query over tables', async () => {
+  it('rejects table functions that read files, and unqualified table names', async () => {
     await expect(read("SELECT * FROM read_csv('x')")).rejects.toThrow('not allowed');
     await expect(read('SELECT * FROM sem_nome')).rejects.toThrow('namespace.table');
   });

@@ -55,8 +55,8 @@ const alerts = async (clock: () => Date): Promise<string[]> => {
   return told;
 };
 
-describe('freshness of tables and their parts', () => {
-  it('is measured by the run, told by status and metrics, and alerted on', async () => {
+describe('table freshness', () => {
+  it('measures freshness in each run, and reports it in the status, metrics and alerts', async () => {
     expect(
       (await tableAges(database.pool, pipeline, new Date())).map(({ part, stale }) => [part, stale]),
     ).toEqual([
@@ -161,7 +161,7 @@ describe('freshness of tables and their parts', () => {
     await watch.close();
   });
 
-  it('names columns that are there', () => {
+  it('rejects a freshness target with an unknown table or column', () => {
     const wrong = (table: string, column: string) => () =>
       definePipeline({ ...pipeline, freshness: { hours: 1, tables: [{ table, column, hours: 1 }] } });
     expect(wrong('silver.outra', 'data')).toThrow('expected one of silver.idades, gold.idades_mes');

@@ -64,7 +64,7 @@ const ask = async (sql: string): Promise<SqlValue[][]> => {
   }
 };
 
-it('holds checks against rows that are not committed yet', async () => {
+it('runs checks on uncommitted rows', async () => {
   await session.connection.run(
     'CREATE TEMP TABLE lote AS SELECT i AS id, i % 3 AS resto FROM range(10000) t(i)',
   );
@@ -89,7 +89,7 @@ it('holds checks against rows that are not committed yet', async () => {
   ]);
 });
 
-it('keeps results and failing rows as tables with their history, each run once, with the caller or not at all', async () => {
+it('stores results and failing rows once per run, atomically with the commit of the caller', async () => {
   const check = async (runId: string, day: string): Promise<StagedQuality> => {
     const report = await runChecks(
       { query: (await openEngine()).query, clock: () => new Date(`${day}T12:00:00Z`) },

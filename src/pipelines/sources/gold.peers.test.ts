@@ -97,8 +97,8 @@ const same = async (sql: string): Promise<number> => {
   return here.rows.length;
 };
 
-describe('on a real Trino', () => {
-  it('every table of bronze, silver and gold is read as here', async () => {
+describe('built-in pipelines on a real Trino', () => {
+  it('reads the same rows from every bronze, silver and gold table on Trino as on DuckDB', async () => {
     const names = (await listTables(fixture.lake)).map(formatTableName);
     expect(names.filter((name) => name.startsWith('gold.')).length).toBeGreaterThanOrEqual(6);
     for (const name of names) {
@@ -107,7 +107,7 @@ describe('on a real Trino', () => {
     }
   });
 
-  it('the SQL of every gold table, and of every check, gives the same rows', async () => {
+  it('returns the same rows for every gold query and SQL check on Trino as on DuckDB', async () => {
     let rows = 0;
     for (const { gold = [], checks = [] } of pipelines) {
       for (const { sql } of gold) rows += await same(sql);
@@ -116,12 +116,12 @@ describe('on a real Trino', () => {
     expect(rows).toBeGreaterThan(5_000);
   });
 
-  it('an early and a late value by date, in groups, which Trino 368 failed at', () =>
+  it('computes min_by and max_by over dates per group, which failed on Trino 368', () =>
     same(
       'SELECT year(data) AS ano, min_by(venda, data) AS primeira, max_by(venda, data) AS ultima FROM silver.bcb_ptax GROUP BY year(data)',
     ));
 
-  it('gold made by it is gold made here: nothing to commit', async () => {
+  it('commits nothing when Trino rebuilds gold tables built by DuckDB', async () => {
     await database.pool.query('DELETE FROM sql_models');
     const runs = await runAll('2026-06-24T03:00:00Z', engines.trino);
     const outcomes = runs.flatMap(({ gold }) => gold);

@@ -82,7 +82,7 @@ const reports = ({ windows }: PipelineRun) => windows.map(({ state, report }) =>
 const find = (rows: RowObject[], column: string, value: unknown): RowObject | undefined =>
   rows.find((row) => row[column] === value);
 
-it('come along, each with a name of its own', async () => {
+it('loads all built-in pipelines with distinct names', async () => {
   await open(bcbSgs);
   const { listed, broken } = await loadPipelines(undefined);
   expect(broken).toEqual([]);
@@ -101,7 +101,7 @@ describe('Banco Central, SGS', () => {
   const sgs = unlimited(bcbSgs, [{ every: 'day', from: '2020-01-01', lookback: 45, catchUpSpan: 2_000 }]);
   beforeEach(() => open(sgs));
 
-  it('loads two years, and accumulates what IBGE and Banco Central accumulated', async () => {
+  it('loads two years and matches the accumulated rates published by IBGE and Banco Central', async () => {
     const done = await run(sgs, '2021-12-31T05:00:00Z');
     expect(reports(done).every(({ state }) => state === 'done')).toBe(true);
     const silver = await fixture.rows('silver.bcb_sgs', 'serie, data, valor');
@@ -129,7 +129,7 @@ describe('Banco Central, SGS', () => {
     expect(Number(find(selic, 'mes', '2021-12-01')?.['acumulada_no_ano'])).toBeCloseTo(4.39, 2);
   }, 60_000);
 
-  it('takes no value for an answer, and a restated one with its history', async () => {
+  it('treats a 404 as an empty range, and keeps the history of a restated value', async () => {
     // On New Year's Day, series 11 returns 404 and series 433 has its monthly value.
     const first = await run(sgs, '2020-01-02T05:00:00Z');
     expect(reports(first)).toMatchObject([{ state: 'done', calls: 2, records: 1, added: 1 }]);
@@ -172,7 +172,7 @@ describe('Banco Central, SGS', () => {
 });
 
 describe('Banco Central, PTAX', () => {
-  it('takes the day from the request, the later of two quotes, and nothing for a weekend', async () => {
+  it('dates a quote by its request, keeps the later of two quotes, and stores none for a weekend', async () => {
     const ptax = { ...from(bcbPtax, '2025-04-22'), gold: [] };
     await open(ptax);
     const done = await run(ptax, '2025-04-28T05:00:00Z');
@@ -190,7 +190,7 @@ describe('Banco Central, PTAX', () => {
     });
   });
 
-  it('keeps the day of a quote that was published five days later, in the time of its zone', async () => {
+  it('keeps the date of a quote published five days late, and reads its time in the São Paulo zone', async () => {
     const ptax = { ...from(bcbPtax, '1984-11-28'), gold: [] };
     await open(ptax);
     await run(ptax, '1984-11-30T05:00:00Z');
@@ -202,7 +202,7 @@ describe('Banco Central, PTAX', () => {
     ]);
   });
 
-  it('finds a quote that comes days late, and sums up the month', async () => {
+  it('finds a quote published days late, and computes the monthly summary', async () => {
     const ptax = from(bcbPtax, '2026-06-15');
     await open(ptax);
     sandbox.changes.add({ api: 'ptax', key: '2026-06-19', value: null });
@@ -233,7 +233,7 @@ describe('Banco Central, PTAX', () => {
 describe('IBGE and BrasilAPI', () => {
   const [ibge, holidays] = [unlimited(ibgeLocalidades), unlimited(brasilapiFeriados)];
 
-  it('derive what was added, renamed and removed from whole lists, and the business days of every state', async () => {
+  it('derives added, renamed and removed municipalities from full lists, and computes business days per state', async () => {
     await open(ibge);
     sandbox.changes.add({ api: 'ibge', key: '5101837', value: null });
     expect(reports(await run(ibge, '2024-06-01T05:00:00Z'))).toMatchObject([{ state: 'done', added: 5_570 }]);
@@ -325,7 +325,7 @@ describe('IBGE and BrasilAPI', () => {
     expect(await fixture.rows('silver.feriados_uf', 'uf')).toHaveLength(4);
   }, 60_000);
 
-  it('keep zeros in front, and banks without a code', async () => {
+  it('keeps leading zeros in the ISPB, and banks without a code', async () => {
     const banks = unlimited(brasilapiBancos);
     await open(banks);
     await run(banks, '2024-06-01T05:00:00Z');
@@ -342,7 +342,7 @@ describe('IBGE and BrasilAPI', () => {
   });
 });
 
-it('reads IBGE through gzip, which the real API sends unasked', async () => {
+it('decompresses gzip responses, which the real IBGE API sends unrequested', async () => {
   await using packing = await startGateway(async ({ path }, response) => {
     const plain = await (await fetch(`${sandbox.url}/apis${path}`)).bytes();
     response

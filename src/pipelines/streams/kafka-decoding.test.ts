@@ -32,7 +32,7 @@ it.each([
   [framed(9, Buffer.from([0])), registry, 'is PROTOBUF'],
   [framed(99, Buffer.from([0])), registry, 'has no schema 99'],
   [framed(7, Buffer.from([0x80])), registry, 'not valid Avro for schema 7'],
-])('reads the value in case %#, or says why not', async (value, registry, expected) => {
+])('decodes a Schema Registry value or reports the problem (case %#)', async (value, registry, expected) => {
   const decoded = await decodeRecord({ key: null, value }, { registry });
   expect(decoded.problem ?? String(decoded.value)).toContain(expected);
   if (decoded.problem) expect(decoded.value).toBe(value);
@@ -46,14 +46,14 @@ it.each([
   [long.subarray(4), 'int', '1000'],
   [Buffer.from([0xff]), 'text', '0xff'],
   [Buffer.from('ab'), 'hex', '0x6162'],
-])('reads the key in case %#', async (key, keyFormat, expected) => {
+])('decodes a key according to its format (case %#)', async (key, keyFormat, expected) => {
   expect(String((await decodeRecord({ key, value: null }, { keyFormat, registry })).key)).toBe(expected);
 });
 
 it.each([
   [{ auth: undefined }, 'status 401'],
   [{ url: `${server.url}/wrong` }, 'status 404'],
-])('quarantines nothing if the registry is misconfigured: %j', async (change, cause) => {
+])('throws instead of quarantining if the registry is misconfigured: %j', async (change, cause) => {
   const broken = openSchemaRegistry({ ...server.connection, ...change });
   await expect(decodeRecord({ key: null, value: avroLimit }, { registry: broken })).rejects.toThrow(cause);
   await broken.close();

@@ -44,7 +44,7 @@ const offsets = (...from: Parameters<typeof committedRecords>): [number[], numbe
   return [records.map(({ offset }) => Number(offset)), Number(next)];
 };
 
-it('begins within a batch, and goes on after gaps that compaction left at the end of one', () => {
+it('starts inside a batch, and skips the gap that compaction left at the end of a batch', () => {
   const compacted = batch(10, 2, { lastOffsetDelta: 9 });
   expect(offsets({ records: [batch(4, 6), compacted], abortedTransactions: null }, 7n)).toEqual([
     [7, 8, 9, 10, 11],
@@ -53,7 +53,7 @@ it('begins within a batch, and goes on after gaps that compaction left at the en
   expect(offsets({ records: null, abortedTransactions: null }, 7n)).toEqual([[], 7]);
 });
 
-it('leaves out what a transaction wrote that was aborted, also where its marker comes in a later answer', () => {
+it('omits records of aborted transactions, even if the abort marker comes in a later response', () => {
   const of = (first: number, producerId: bigint) =>
     batch(first, 2, { producerId, attributes: transactional });
   const records = [
@@ -71,7 +71,7 @@ it('leaves out what a transaction wrote that was aborted, also where its marker 
   expect(offsets({ records, abortedTransactions }, 0n)).toEqual([[2, 3, 5, 6], 10]);
 });
 
-it("takes the broker's time where the topic is set so", () => {
+it('uses the broker timestamp if the topic is configured for it', () => {
   const at = (attributes: number): number[] =>
     committedRecords({ records: [batch(0, 2, { attributes })], abortedTransactions: null }, 0n).records.map(
       (one) => one.at.getTime(),

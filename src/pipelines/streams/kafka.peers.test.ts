@@ -68,7 +68,7 @@ const numbers = async (topic: string): Promise<number[]> =>
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, n) => n);
 
-it('reads all partitions from their beginning, goes on after a restart, and finds new ones', async () => {
+it('reads all partitions from the start, resumes after a restart, and discovers new partitions', async () => {
   await admin.createTopics({ topics: ['events'], partitions: 2, replicas: 1 });
   await send('events', 0, 500);
   await take('events', 500);
@@ -80,7 +80,7 @@ it('reads all partitions from their beginning, goes on after a restart, and find
   expect(await numbers('events')).toEqual(upTo(600));
 });
 
-it('takes a topic that was made anew from its beginning', async () => {
+it('reads a recreated topic from the start', async () => {
   for (const [from, to] of [
     [0, 10],
     [10, 40],
@@ -94,7 +94,7 @@ it('takes a topic that was made anew from its beginning', async () => {
   expect(await numbers('again')).toEqual(upTo(40));
 });
 
-it('counts what the broker removed before it was read', async () => {
+it('counts the events that the broker deleted before they were read', async () => {
   await admin.createTopics({ topics: ['short'], partitions: 1, replicas: 1 });
   await send('short', 0, 10);
   await take('short', 10);
@@ -105,7 +105,7 @@ it('counts what the broker removed before it was read', async () => {
   expect(rows).toEqual([{ lost: '15' }]);
 });
 
-it('says which topic of which brokers is not there', async () => {
+it('names the topic and brokers if the topic does not exist', async () => {
   await expect(take('nowhere', 1)).rejects.toThrow(
     `cannot read topic nowhere from ${broker.address}: Unknown topic nowhere.`,
   );

@@ -28,7 +28,7 @@ const resume = async (from: ReadonlyMap<string, string>, hoursLater = 0) => {
   return { lost, positions: new Map(reached.map(([name, { next }]) => [name, next])) };
 };
 
-it('reports a shard that expired half read, once, and none that had been read to its end', async () => {
+it('reports a loss once for a shard that expired half read, and none for one that was fully read', async () => {
   const expired = `${createdAt}/shardId-000000000099`;
   const first = await resume(new Map([[expired, '1:1']]));
   expect(first.lost).toBe(1n);

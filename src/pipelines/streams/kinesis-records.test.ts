@@ -16,16 +16,16 @@ const packed = Buffer.from(
 const shown = (...asked: Parameters<typeof unpackRecord>): string[] =>
   unpackRecord(...asked).map(({ key, data }) => `${key} ${Buffer.from(data)}`);
 
-it("takes events apart that Amazon's producer library packed", () => {
+it('de-aggregates a record from the Kinesis Producer Library', () => {
   expect(shown('p', packed, whole)).toEqual(['a {"n":1}', 'b {"n":2}', 'a {"n":3}']);
 });
 
-it('leaves out events of other shards, which are sent again', () => {
+it('omits aggregated events outside the hash range of the shard', () => {
   expect(shown('p', packed, { ...whole, last: middle - 1n })).toEqual(['a {"n":1}', 'a {"n":3}']);
   expect(shown('p', packed, { ...whole, first: middle })).toEqual(['b {"n":2}']);
 });
 
-it('leaves every other record as it came', () => {
+it('returns a non-aggregated record unchanged', () => {
   for (const data of [Buffer.from('{}'), Buffer.alloc(0), packed.subarray(0, 30), packed.subarray(0, 4)]) {
     expect(unpackRecord('p', data, whole)).toEqual([{ key: 'p', data }]);
   }

@@ -53,7 +53,7 @@ const take = async (stream: string, expected: number): Promise<void> => {
 
 const halfOf = (part: bigint): string => String((2n ** 128n * part) / 4n);
 
-it('reads shards that others were split into, or merged to, after these: each event once, those of a key in order', async () => {
+it('reads each event once and keeps the order per key across shard splits and merges', async () => {
   await kinesis.createStream('cards', 1);
   await put('cards', 0, 40);
   await take('cards', 40);
@@ -91,7 +91,7 @@ it('reads shards that others were split into, or merged to, after these: each ev
   }
 }, 60_000);
 
-it('goes on from the same place when its iterator is too old, or others read too much', async () => {
+it('resumes at the same position after an expired iterator or throttling', async () => {
   await kinesis.createStream('busy', 2);
   await put('busy', 0, 20);
   const throttled = 'ProvisionedThroughputExceededException';
@@ -102,7 +102,7 @@ it('goes on from the same place when its iterator is too old, or others read too
   expect(await fixture.rows('bronze.busy', 'count(DISTINCT documento) AS n')).toEqual([{ n: '40' }]);
 });
 
-it('takes a stream that was made anew from its beginning, and says which one is not there', async () => {
+it('reads a recreated stream from the start, and names a stream that does not exist', async () => {
   await kinesis.createStream('again', 1);
   await put('again', 0, 10);
   await take('again', 10);

@@ -80,7 +80,7 @@ const run = async (at: string, options = {}): Promise<(string | undefined)[]> =>
 const silver = (): Promise<object[]> => fixture.rows('silver.limites', 'cliente, limite');
 const history = (): Promise<object[]> => fixture.rows('silver.limites_historico', 'cliente, limite, motivo');
 
-it('makes silver and gold of the events where they lie, by windows of the time at which they came', async () => {
+it('builds silver and gold from stream events, in windows of their commit time', async () => {
   await publish(
     '2024-01-01T00:10:00Z',
     ['ana', '{"limite": 10.10, "canal": "app"}'],
@@ -113,7 +113,7 @@ it('makes silver and gold of the events where they lie, by windows of the time a
   expect([await silver(), await history()]).toEqual(before);
 });
 
-it('leaves a window open that its stream has not passed yet, and says how far it was read', async () => {
+it('fails a window that the stream has not reached yet, and reports how far it was read', async () => {
   expect(await run('2024-01-01T05:05:00Z')).toEqual([
     expect.stringMatching(/^stream limits has been read up to 2024-01-01T02:05:00/),
   ]);

@@ -21,7 +21,7 @@ const readers = last - first + 1;
 /** A worker consumes all streams, so killing it interrupts up to ten consumers, each at a different point. */
 const topics = Array.from({ length: 10 }, (_, n) => `events_${n}`);
 
-it(`${readers} readers of a real Kafka are killed while events come: each event is in its table once`, async () => {
+it(`stores each event once while ${readers} consumers of a real Kafka are killed`, async () => {
   const [broker, database] = await Promise.all([startKafka(), testDatabase()]);
   const fixture = await pipelineFixture(database.pool);
   const client = { clientId: 'test', bootstrapBrokers: [broker.address] };

@@ -57,7 +57,7 @@ const follow = async (
 
 const documents = ['{"n":1}', '{"n":2}', '{"n":3}', '{"n":4}', '{"n":5}'];
 
-it('commits each event once, whichever commit fails', async () => {
+it('commits each event exactly once despite failures during and after a commit', async () => {
   let commits = 0;
   const onCommit = (): void => {
     commits += 1;
@@ -82,7 +82,7 @@ it('commits each event once, whichever commit fails', async () => {
   );
 });
 
-it('puts what is no JSON into quarantine with its bytes, and goes on', async () => {
+it('quarantines invalid JSON with its bytes and continues', async () => {
   await follow('mixed', ['{"n":1}', '{"n":', Buffer.from([0xff, 0x00]), '{"n":2}']);
   expect(await fixture.rows('bronze.mixed', 'documento')).toEqual([
     { documento: '{"n":1}' },
@@ -104,7 +104,7 @@ it('puts what is no JSON into quarantine with its bytes, and goes on', async () 
   ]);
 });
 
-it('is read by one process at a time; one that was replaced commits nothing more', async () => {
+it('allows one consumer at a time, and rejects commits from one that lost its lease', async () => {
   const other = { name: 'stream/shared', holder: 'other', ttlMs: 60_000 };
   const replace = async (): Promise<void> => {
     await database.pool.query("UPDATE leases SET expires_at = now() WHERE name = 'stream/shared'");
@@ -127,7 +127,7 @@ it('is read by one process at a time; one that was replaced commits nothing more
   expect(await fixture.rows('bronze.shared')).toEqual([]);
 });
 
-it('says how far behind the partitions are that there are', async () => {
+it('reports the lag of only the partitions that still exist', async () => {
   const readOnce = async (partition: string, readUntil: Date): Promise<void> => {
     const ended = new AbortController();
     const reached = new Map([[partition, { next: '1', readUntil, lost: 0n }]]);
@@ -152,7 +152,7 @@ it('says how far behind the partitions are that there are', async () => {
   expect(await behind()).toBeLessThan(600);
 });
 
-it('refuses a table that is none of events', async () => {
+it('rejects an existing table that is not an event table', async () => {
   await follow('taken', documents);
   await follow('taken_quarentena', documents);
   await expect(follow('taken', [...documents, 'no json'])).rejects.toThrow(
@@ -160,7 +160,7 @@ it('refuses a table that is none of events', async () => {
   );
 });
 
-it("takes the desk's own messages, in the order in which they were committed", async () => {
+it('ingests outbox messages in commit order', async () => {
   const post = (id: string): Promise<unknown> =>
     database.pool.query(
       `INSERT INTO mensagens (mensagem_id, area_id, envelope_id, tipo, corpo, data_criacao)

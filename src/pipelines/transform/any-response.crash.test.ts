@@ -7,4 +7,6 @@ beforeAll(async () => {
 });
 afterAll(() => answers.close());
 
-it.each([false, true])('takes whatever JSON it is (full list: %s)', (full) => answers.surviveAll(full, 50));
+it.each([false, true])('keeps the pipeline working after arbitrary JSON responses (full list: %s)', (full) =>
+  answers.surviveAll(full, 50),
+);

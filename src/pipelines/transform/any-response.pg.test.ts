@@ -23,7 +23,7 @@ const reasons = async (pipeline: Pipeline): Promise<unknown[]> =>
     Object.values(row).join(' '),
   );
 
-it('fields with names of our own, without a name, and with names that are one to SQL have columns', async () => {
+it('creates columns for fields whose names are reserved, empty or equal in SQL', async () => {
   const pipeline = answers.make('nomes', false);
   const ours = '"motivo":"a","posicao":"b","valido_desde":"c","visto":"d","apaga":"e","antes":"f"';
   const odd = String.raw`"":"g","Nome":"h","nome":"i","NOME":"j","n\"o'me":"k","ação":"l","\u0000":"\u0000"`;
@@ -42,7 +42,7 @@ it('fields with names of our own, without a name, and with names that are one to
   expect(await answers.rows('silver.nomes', 'id, nome')).toContainEqual({ id: '2', nome: 'h' });
 });
 
-it('a member twice with two values sends its row to quarantine, as it came', async () => {
+it('quarantines the original record if it repeats a member with different values', async () => {
   const pipeline = answers.make('dois', false);
   await answers.survives(pipeline, '[{"id":1,"a":1,"a":2},{"id":2,"a":1,"a":1}]');
   expect(await reasons(pipeline)).toEqual(['linha a valor_repetido']);
@@ -51,7 +51,7 @@ it('a member twice with two values sends its row to quarantine, as it came', asy
   ]);
 });
 
-it('of 1,000 new fields a table takes as many as memory allows, the rest stays in quarantine', async () => {
+it('limits the columns added for 1,000 new fields, and quarantines the remaining values', async () => {
   const pipeline = answers.make('largo', false);
   expect(await answers.survives(pipeline, wide(1_000))).toMatchObject({
     state: 'done',
@@ -60,7 +60,7 @@ it('of 1,000 new fields a table takes as many as memory allows, the rest stays i
   expect(await reasons(pipeline)).toEqual(Array(5).fill('valor  campos_demais'));
 });
 
-it('a value that nests too deep to be read sends its row alone to quarantine', async () => {
+it('quarantines only the rows with values that are nested too deeply', async () => {
   const pipeline = answers.make('fundo', false);
   const nested = (levels: number) => `${'[{"x":'.repeat(levels)}"]"${'}]'.repeat(levels)}`;
   const rows = [3, 2_500, 20_000].map((levels, id) => `{"id":${id},"a":${nested(levels)}}`);
@@ -71,7 +71,7 @@ it('a value that nests too deep to be read sends its row alone to quarantine', a
   expect(await reasons(pipeline)).toEqual(Array(2).fill('linha a fundo_demais'));
 });
 
-it('of a full list, a key with two different rows is taken from neither', async () => {
+it('quarantines both rows if a full list has two different rows for one key', async () => {
   const pipeline = answers.make('ambiguo', true);
   await answers.take(pipeline, '[{"id":1,"a":"x"},{"id":2,"a":"y"}]');
   const found = await answers.take(
@@ -87,7 +87,9 @@ it('of a full list, a key with two different rows is taken from neither', async 
 });
 
 // any-response.crash.test.ts runs 50 cases of each.
-it.each([false, true])('whatever JSON it is (full list: %s)', (full) => answers.surviveAll(full, 2));
+it.each([false, true])('keeps the pipeline working after arbitrary JSON responses (full list: %s)', (full) =>
+  answers.surviveAll(full, 2),
+);
 
-it('a full list whose columns are all key', () =>
+it('loads a full list that has only key columns', () =>
   answers.survives(answers.make('so_chave', true), '[{"id":1},{"id":5}]'));

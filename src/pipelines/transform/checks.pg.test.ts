@@ -36,7 +36,7 @@ const make = (name: string, checks: readonly Check[]): Pipeline =>
     checks,
   });
 
-it('a check that quarantines takes its rows out, with the reason; the others go on', async () => {
+it('quarantines the rows that fail a quarantine check, and loads the others', async () => {
   rows = [
     { id: 1, valor: 5 },
     { id: 2, valor: -5 },
@@ -53,7 +53,7 @@ it('a check that quarantines takes its rows out, with the reason; the others go 
   ]);
 });
 
-it('a check that stops commits nothing but what it found: every failing row, and the result in its history', async () => {
+it('commits only the check results and failing rows when a blocking check fails', async () => {
   rows = [
     { id: 1, valor: 1 },
     { id: 2, valor: 2 },
@@ -79,7 +79,7 @@ it('a check that stops commits nothing but what it found: every failing row, and
   expect(failing.filter((row) => row['pipeline'] === 'parada')).toHaveLength(2);
 });
 
-it('a check that warns lets the run go on and says so; it sees silver as it would be', async () => {
+it('reports a failed warning check without stopping, and evaluates it on the merged silver table', async () => {
   rows = [{ id: 1, valor: 1 }];
   const pipeline = make('aviso', [{ kind: 'row_count', min: 3, name: 'linhas' }]);
   expect((await fixture.run(pipeline)).windows).toMatchObject([
@@ -93,14 +93,14 @@ it('a check that warns lets the run go on and says so; it sees silver as it woul
   expect((await fixture.run(pipeline)).windows).toMatchObject([{ state: 'done', report: { notices: [] } }]);
 });
 
-it('an unknown combination is refused when it is declared', () => {
+it('rejects a declaration in which a table-level check quarantines', () => {
   expect(() => make('x', [{ kind: 'row_count', onFail: 'quarantine' }])).toThrow('cannot quarantine');
 });
 
 it.each([
   ['zod', z.object({ id: z.number(), valor: z.number().max(10) })],
   ['JSON Schema', { type: 'object', properties: { valor: { type: 'number', maximum: 10 } } }],
-])('a record that its schema (%s) refuses goes to quarantine', async (kind, schema) => {
+])('quarantines a record that fails its %s schema', async (kind, schema) => {
   rows = [
     { id: 1, valor: 1 },
     { id: 2, valor: 11 },
@@ -113,7 +113,7 @@ it.each([
   ]);
 });
 
-it('a full snapshot tells inserts, updates and deletes; one with less than half of the rows is not believed', async () => {
+it('records the inserts, updates and deletes of a full snapshot, and rejects one with less than half of the rows', async () => {
   const base = make('inteiro', []);
   const pipeline = definePipeline({ ...base, windows: { full: true, every: 'hour' } });
   const take = async (at: string, ...values: [number, number][]) => {
@@ -144,7 +144,7 @@ it('a full snapshot tells inserts, updates and deletes; one with less than half 
   expect(await fixture.rows('silver.inteiro', 'id')).toHaveLength(3);
 });
 
-it('a slice of a full list that is empty deletes nothing, however whole the others are', async () => {
+it('rejects a full list with an empty slice, even if the other slices are complete', async () => {
   const rates: Record<string, number[]> = { usd: [1, 2, 3, 4], eur: [5, 6] };
   const sliced = await pipelineFixture(database.pool, {
     api: ({ url }) => jsonResponse((rates[url.slice(-3)] ?? []).map((id) => ({ id, valor: 1 }))),

@@ -101,7 +101,7 @@ it('loses no change when a merge and a compaction overlap, in either order', asy
   await table.expectRight();
 });
 
-it('touches only the files that hold a changed key, and writes no delete file for a copy-on-write table', async () => {
+it('rewrites only the files that contain a changed key, and writes no delete file for a copy-on-write table', async () => {
   const table = changingTable(fixture, 'meses', byMonth);
   await table.take(load(300));
   const before = (await filesOf('silver.meses')).map(({ path }) => path);
@@ -117,7 +117,7 @@ it('touches only the files that hold a changed key, and writes no delete file fo
   expect(await filesOf('silver.copiada')).toMatchObject([{ records: large }]);
 });
 
-it('applies a partition that is declared later: to new files at once, to old ones by compaction', async () => {
+it('applies partitioning declared later to new files at once, and to old files on compaction', async () => {
   const table = changingTable(fixture, 'tardia');
   await table.take(load(large));
   const { silver } = table.pipeline;
@@ -170,7 +170,7 @@ it('rebuilds history once for a backfill of many old lists', async () => {
   expect(open.rows).toEqual([]);
 });
 
-it('quarantines values that a column would store as something else', async () => {
+it('quarantines values that a column cannot store exactly', async () => {
   const values = [
     '1E400',
     '1e-400',
