@@ -4,13 +4,13 @@
 export function* chunkByWeight<T>(
   items: Iterable<T>,
   weigh: (item: T) => number,
-  most: number,
+  maxWeight: number,
 ): Generator<readonly T[]> {
   let portion: T[] = [];
   let weight = 0;
   for (const item of items) {
     const more = weigh(item);
-    if (portion.length > 0 && weight + more > most) {
+    if (portion.length > 0 && weight + more > maxWeight) {
       yield portion;
       [portion, weight] = [[], 0];
     }

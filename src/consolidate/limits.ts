@@ -64,13 +64,13 @@ export const watchLimits = ({
       notice(`${batch}: ${what} ${show(used)}, over 80 % of the limit of ${show(limit)}; ${advice}`);
     }
   };
-  const look = (): void => {
+  const poll = (): void => {
     const smaller = 'reduce the batch size (--batch-mb) or raise the limit';
     check('memory', rss(), limits.memoryBytes, megabytes, `${smaller} (--max-memory-mb)`);
     const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;
     check('time', performance.now() - started, limits.batchMs, seconds, `${smaller} (--max-batch-seconds)`);
   };
-  const timer = setInterval(look, 200);
+  const timer = setInterval(poll, 200);
   timer.unref();
   return { signal: abort.signal, stop: () => clearInterval(timer) };
 };

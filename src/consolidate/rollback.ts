@@ -82,7 +82,7 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
     for (const domain of domains) await domain.record(tx);
     await forget(tx, run, fence);
     const names = (deps.domains ?? []).map(({ name }) => name);
-    if (deps.feedbackTopic !== undefined) await tell(tx, deps.feedbackTopic, run, rows);
+    if (deps.feedbackTopic !== undefined) await queueRollbackFeedback(tx, deps.feedbackTopic, run, rows);
     // The counts are numbers of deleted rows.
     return { ...undone, rows, quarantined: deletedRows[quarantineTable(run.subject)] ?? 0, domains: names };
   });
@@ -104,7 +104,7 @@ const forget = async (tx: Tx, run: Run, fence: Fence): Promise<void> => {
   }
 };
 
-const tell = async (tx: Tx, topic: string, run: Run, rows: number): Promise<void> => {
+const queueRollbackFeedback = async (tx: Tx, topic: string, run: Run, rows: number): Promise<void> => {
   const batches = await tx.query<{ commit_id: string }>(
     'SELECT commit_id FROM consolidate_batches WHERE run_id = $1 ORDER BY batch',
     [run.runId],

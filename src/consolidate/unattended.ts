@@ -30,7 +30,7 @@ export const consolidateUnattended = async (
 ): Promise<Consolidated> => {
   const { serviceNow, deliver, report } = deps;
   const notice = (message: string): void => report?.notice?.(message);
-  const tell = (error?: string): Promise<void> =>
+  const reportIncident = (error?: string): Promise<void> =>
     reportOutcome({ serviceNow, notice }, incidentOf(consolidateRun, request.table), {
       error,
       docs: consolidateRun.docs,
@@ -43,15 +43,15 @@ export const consolidateUnattended = async (
     // this run.
     const { state, error: words } = failedEnd(error);
     const isKnown = error instanceof LeaseHeldError || state === 'cancelled' || request.signal?.aborted;
-    if (!isKnown) await tell(words);
+    if (!isKnown) await reportIncident(words);
     throw error;
   }
-  await tell();
-  if (deliver) await tellDelivery(deliver, notice);
+  await reportIncident();
+  if (deliver) await deliverAndReport(deliver, notice);
   return done;
 };
 
-const tellDelivery = async (
+const deliverAndReport = async (
   deliver: () => Promise<Delivered>,
   notice: (message: string) => void,
 ): Promise<void> => {

@@ -98,10 +98,10 @@ export type PipelineWorkDeps = RunWorkDeps &
  */
 export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => {
   const { jobs, folder } = deps;
-  const taken = new Map<string, number>();
+  const checkedAt = new Map<string, number>();
   const queued: Queued = new Map();
   await jobs.work(dueQueue, 1, async () => {
-    await startDue(deps, taken);
+    await startDue(deps, checkedAt);
     await startStale(deps, queued);
   });
   await jobs.work(alertQueue, 1, () => alertOnAll(deps));
@@ -134,7 +134,7 @@ export const startDue = async (
     folder,
     missingAddress,
   }: Pick<PipelineWorkDeps, 'db' | 'clock' | 'jobs' | 'folder' | 'missingAddress'>,
-  taken: Map<string, number>,
+  checkedAt: Map<string, number>,
 ): Promise<void> => {
   for (const { pipeline } of (await loadPipelines(folder)).listed) {
     if (missingAddress?.(pipeline)) continue;
@@ -142,10 +142,10 @@ export const startDue = async (
       const now = lastTime(cron, pipeline.zone, clock());
       const input = { pipeline: pipeline.name, cadence };
       const place = JSON.stringify(input);
-      if (taken.get(place) === now.getTime()) continue;
+      if (checkedAt.get(place) === now.getTime()) continue;
       if ((await dueWindows(db, pipeline, { now, cadence })).length > 0)
         await transaction(db, (tx) => enqueueRun(jobs, tx, pipelineRun, input));
-      taken.set(place, now.getTime());
+      checkedAt.set(place, now.getTime());
     }
   }
 };

@@ -44,14 +44,14 @@ export const rollbackPipeline = (
       const { target, later } = await chooseRuns(deps, pipeline, id, before);
       const undone = later.map(({ runId }) => runId);
       const snapshots = target?.snapshots ?? null;
-      const { changes, isExpired, wasRetyped } = await returnTables(deps, pipeline, snapshots);
+      const { changes, isExpired, wasRetyped } = await restoreTables(deps, pipeline, snapshots);
       const wasRedefined = later.some(
         (run) => run.snapshots && run.snapshots.codeHash !== snapshots?.codeHash,
       );
       const needsRebuild = isExpired || (wasRetyped && wasRedefined);
       const done = await commit(deps, { fence }, changes, async (tx) => {
         // No definition has this hash, so the next run rebuilds silver unless that happens below.
-        await returnState(
+        await restoreState(
           tx,
           pipeline,
           snapshots && needsRebuild ? { ...snapshots, codeHash: 'rolled back' } : snapshots,
@@ -105,7 +105,7 @@ const chooseRuns = async (
   return { target: done.slice(0, keep).findLast(({ snapshots }) => snapshots !== null), later };
 };
 
-const returnTables = async (
+const restoreTables = async (
   { lake }: PipelineDeps,
   { name }: Pipeline,
   snapshots: RunSnapshots | null,
@@ -149,7 +149,7 @@ const schemaOf = ({ metadata }: Table, schemaId: number | undefined): SchemaChan
   return earlier?.fields.some(({ id }) => !present.has(id)) ? [{ restore: earlier }] : [];
 };
 
-const returnState = async (tx: Tx, { name }: Pipeline, snapshots: RunSnapshots | null): Promise<void> => {
+const restoreState = async (tx: Tx, { name }: Pipeline, snapshots: RunSnapshots | null): Promise<void> => {
   if (!snapshots) {
     await tx.query('DELETE FROM pipeline_silver WHERE pipeline = $1', [name]);
     return;

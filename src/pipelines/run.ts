@@ -76,7 +76,7 @@ export const runPipeline = (
     const windows =
       layer === 'gold' || !(await hasWork(run, options))
         ? []
-        : await underLease(deps, pipeline, signal, (held) => moveWindows({ ...run, ...held }, options));
+        : await underLease(deps, pipeline, signal, (held) => loadWindows({ ...run, ...held }, options));
     await deps.failpoint?.('between-layers');
     const refreshed =
       layer === 'silver' ? undefined : await refreshDependentGold(deps, session, pipeline, options);
@@ -123,11 +123,11 @@ export const recordFreshness = async (
 /** Whether the run has any work. Most scheduled runs have none, and then skip taking the lease. */
 const hasWork = async (run: Unheld, options: RunOptions): Promise<boolean> =>
   options.windows !== undefined ||
-  (await isSilverOwed(run, options)) ||
+  (await isSilverStale(run, options)) ||
   (await dueOrChanged(run.deps, run.pipeline, options)).length > 0;
 
 /** Whether silver is behind bronze: an earlier run was killed between them, or the model has changed. */
-const isSilverOwed = async (
+const isSilverStale = async (
   { deps: { pool }, pipeline }: Unheld,
   { rebuild = false }: RunOptions,
 ): Promise<boolean> =>
@@ -160,21 +160,21 @@ export type LeasedPipeline = {
 
 type Unheld = Pick<LeasedPipeline, 'deps' | 'pipeline'>;
 
-const moveWindows = async (run: LeasedPipeline, options: RunOptions): Promise<WindowOutcome[]> => {
+const loadWindows = async (run: LeasedPipeline, options: RunOptions): Promise<WindowOutcome[]> => {
   const { deps, pipeline, signal } = run;
   const outcomes: WindowOutcome[] = [];
   // A window whose attempts were used up by killed runs cannot start. Abandon it, so that it does not block
   // the others.
   await transaction(deps.pool, (tx) => ledger.abandonExhausted(tx, { pipeline: pipeline.name }));
   await abandonOutdatedSets(deps, pipeline);
-  if (await isSilverOwed(run, options)) outcomes.push(await rebuildSilver(run, options.rebuild === true));
+  if (await isSilverStale(run, options)) outcomes.push(await rebuildSilver(run, options.rebuild === true));
   const due = options.windows ?? (await dueOrChanged(deps, pipeline, options));
   const taken = due.slice(0, options.limit ?? due.length);
   // Captured windows that wait for a single rebuild to merge them all.
   const deferred: WindowOutcome[] = [];
   for (const window of taken) {
     signal.throwIfAborted();
-    const { isDeferred, ...outcome } = await takeWindow(run, window, window !== taken.at(-1));
+    const { isDeferred, ...outcome } = await loadWindow(run, window, window !== taken.at(-1));
     if (isDeferred) deferred.push(outcome);
     else if (outcome.state === 'failed') outcomes.push(outcome);
     else outcomes.push(...deferred.splice(0), outcome);
@@ -228,7 +228,7 @@ export const rebuildSilver = (held: LeasedPipeline, rebuild: boolean): Promise<W
   });
 };
 
-const takeWindow = async (
+const loadWindow = async (
   held: LeasedPipeline,
   due: DueWindow,
   mayDefer: boolean,

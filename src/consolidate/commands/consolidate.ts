@@ -15,18 +15,18 @@ const limitsOf = ({ batchMb, maxMemoryMb, maxBatchSeconds }: RunOptions): Limits
 /** `lastro consolidate` */
 export const consolidateCommand = async (
   context: CliContext,
-  place: string | undefined,
+  location: string | undefined,
   options: RunOptions,
 ): Promise<void> => {
   const { table } = options;
-  if (place === undefined || table === undefined) {
+  if (location === undefined || table === undefined) {
     throw new ExpectedError(
       'expected a directory or s3://bucket/prefix and --table namespace.name; see --help',
     );
   }
   const { signal } = context;
   const limits = limitsOf(options);
-  const source = await openSource(place, s3Options(context.config()));
+  const source = await openSource(location, s3Options(context.config()));
   // The reader threads start listing while DuckDB and the lake load, so this file imports neither.
   const readers = openReaders({ source, limits: limits.read, signal });
   try {

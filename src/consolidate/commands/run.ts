@@ -32,12 +32,12 @@ export const planOrRun = (
   };
   return withDeps(context, options, async (deps) => {
     if (options.dryRun) return showPlan(context, await planOnly({ ...deps, limits }, request), options);
-    await runAgainAndAgain(context, { ...deps, limits }, request, options);
+    await runRepeatedly(context, { ...deps, limits }, request, options);
   });
 };
 
 /** Runs once, or repeatedly with `--every` until stopped. Only the first run uses `readers`. */
-const runAgainAndAgain = async (
+const runRepeatedly = async (
   context: CliContext,
   deps: CommandDeps,
   { readers, ...request }: StartedRequest,

@@ -19,7 +19,7 @@ export type ScheduleOptions = RunOptions & { cron?: string };
 /** `lastro consolidate schedule add` */
 export const addScheduleCommand = async (
   context: CliContext,
-  place: string,
+  location: string,
   options: ScheduleOptions,
 ): Promise<void> => {
   const { cron, table, partition, domains } = options;
@@ -28,7 +28,7 @@ export const addScheduleCommand = async (
   }
   // Validate now, so that errors reach the person who adds the schedule instead of failing a later run.
   parseTableName(table);
-  const source = await openSource(place, s3Options(context.config()));
+  const source = await openSource(location, s3Options(context.config()));
   if (partition !== undefined) parsePartitionBy(partition);
   if (domains !== undefined) await loadDomains(domains);
   const input = inputOf(source.url, table, options);

@@ -86,7 +86,7 @@ const deliverPages = async (deps: FeedbackDeps & { signal: AbortSignal }): Promi
       await forgetOld(pool);
       return { sent, dead, pending: await countPending(pool) };
     }
-    const checked = rows.map((row) => ({ row, fault: findFault(deps.check, row) }));
+    const checked = rows.map((row) => ({ row, fault: validationError(deps.check, row) }));
     try {
       await deps.send(checked.map(({ row, fault }) => toMessage(deps.deadLetterTopic, row, fault)));
     } catch (error) {
@@ -117,7 +117,7 @@ const nextPage = async (db: Db): Promise<Row[]> => {
   return found.rows[0]?.due ? found.rows : [];
 };
 
-const findFault = (check: CheckBody, { schema, body }: Row): string | undefined => {
+const validationError = (check: CheckBody, { schema, body }: Row): string | undefined => {
   const bytes = Buffer.byteLength(body);
   if (bytes > maxMessageBytes) return `expected at most ${maxMessageBytes} bytes, found ${bytes}`;
   return check(schema, JSON.parse(body))?.slice(0, 1_000);

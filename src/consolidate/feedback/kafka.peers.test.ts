@@ -63,13 +63,13 @@ const readAll = async (expected: number): Promise<Told[]> => {
     mode: 'earliest',
     maxWaitTime: 200,
   });
-  const told: Told[] = [];
+  const received: Told[] = [];
   for await (const { topic, key, value, headers } of stream) {
-    told.push({ topic, key, id: String(headers.get('id')), body: JSON.parse(value) as Told['body'] });
-    if (told.length === expected) break;
+    received.push({ topic, key, id: String(headers.get('id')), body: JSON.parse(value) as Told['body'] });
+    if (received.length === expected) break;
   }
   await consumer.close(true);
-  return told;
+  return received;
 };
 
 describe('feedback with a real Kafka broker', () => {
@@ -86,14 +86,14 @@ describe('feedback with a real Kafka broker', () => {
     await database.pool.query('UPDATE consolidate_feedback SET next_attempt_at = clock_timestamp()');
     expect(await deliver()).toEqual({ sent: 1, dead: 0, pending: 0 });
 
-    const told = await readAll(4);
-    expect(told.map(({ topic }) => topic).sort()).toEqual(['lake', 'lake', 'lake.dead', 'lake.n']);
-    expect(new Set(told.map(({ id }) => id)).size).toBe(4);
-    const ofTable = told.filter(({ topic }) => topic === 'lake');
+    const received = await readAll(4);
+    expect(received.map(({ topic }) => topic).sort()).toEqual(['lake', 'lake', 'lake.dead', 'lake.n']);
+    expect(new Set(received.map(({ id }) => id)).size).toBe(4);
+    const ofTable = received.filter(({ topic }) => topic === 'lake');
     expect(ofTable.map(({ key, body }) => [key, body.type])).toEqual([
       ['kconnect.events', 'consolidate.batch_committed'],
       ['kconnect.events', 'consolidate.rolled_back'],
     ]);
-    expect(told.find(({ topic }) => topic === 'lake.dead')?.body.reason).toMatch(/must be <= 10/);
+    expect(received.find(({ topic }) => topic === 'lake.dead')?.body.reason).toMatch(/must be <= 10/);
   }, 300_000);
 });

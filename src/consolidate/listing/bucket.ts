@@ -65,17 +65,17 @@ const foldersOfPage = 10;
  * @throws any error of `fetchPage`
  */
 export const listBucket = async (
-  look: FetchPage,
+  fetchPage: FetchPage,
   add: (folder: ListedFolder) => void,
   signal?: AbortSignal,
 ): Promise<void> => {
-  const few = bulkhead(pagesAtOnce, Number.MAX_SAFE_INTEGER);
+  const limiter = bulkhead(pagesAtOnce, Number.MAX_SAFE_INTEGER);
   const failed = new AbortController();
   const ends = signal ? AbortSignal.any([signal, failed.signal]) : failed.signal;
   const page = (request: ListRequest): Promise<BucketPage> =>
-    few.execute(() => {
+    limiter.execute(() => {
       ends.throwIfAborted();
-      return look(request, ends);
+      return fetchPage(request, ends);
     });
 
   const rest = async (

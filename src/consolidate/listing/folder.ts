@@ -32,7 +32,7 @@ export const openFolderLister = (
     try {
       listing = files.inFolder(path, (absolute) => {
         unfinished ??= opendirSync(absolute, { bufferSize: 256 });
-        return look(unfinished, { absolute, path }, maxEntries);
+        return readEntries(unfinished, { absolute, path }, maxEntries);
       });
     } catch (error) {
       listing = { folder: openListedFolder(path).folder(), below: [], problem: messageOf(error) };
@@ -45,7 +45,7 @@ export const openFolderLister = (
   };
 };
 
-const look = (
+const readEntries = (
   directory: Dir,
   { absolute, path }: { absolute: string; path: string },
   maxEntries: number,

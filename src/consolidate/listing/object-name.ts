@@ -37,7 +37,7 @@ const keysOrHeaders = /\+\d+\+\d{10,}\.(?:keys|headers)\.\w+(?:\.gz)?$/;
 /** Whether a file holds the keys or headers of another file's events, and so no events of its own. */
 export const isKeysOrHeaders = (name: string): boolean => keysOrHeaders.test(name);
 
-const toPlace = (stem: string): KafkaPosition | undefined => {
+const parseKafkaPosition = (stem: string): KafkaPosition | undefined => {
   const found = (confluent.exec(stem) ?? (dated.test(stem) ? null : aiven.exec(stem)))?.groups;
   if (!found) return undefined;
   const place = {
@@ -59,14 +59,14 @@ export const parseObjectName = (name: string): ObjectName | undefined => {
   if (name.startsWith('_') || name.startsWith('.') || isKeysOrHeaders(name)) return undefined;
   if (name.endsWith('.avro')) {
     // Accept only Kafka Connect's Avro files. Others, such as Iceberg manifests, contain no events.
-    const kafka = confluent.test(name.slice(0, -5)) ? toPlace(name.slice(0, -5)) : undefined;
+    const kafka = confluent.test(name.slice(0, -5)) ? parseKafkaPosition(name.slice(0, -5)) : undefined;
     return kafka && { format: 'lines', kafka };
   }
   const found = extension.exec(name);
   if (found) {
     const format = found.groups?.kind?.toLowerCase() === 'json' ? 'json' : 'lines';
-    return { format, kafka: toPlace(name.slice(0, found.index)) };
+    return { format, kafka: parseKafkaPosition(name.slice(0, found.index)) };
   }
-  const kafka = toPlace(name.endsWith('.gz') ? name.slice(0, -3) : name);
+  const kafka = parseKafkaPosition(name.endsWith('.gz') ? name.slice(0, -3) : name);
   return kafka ? { format: 'json', kafka } : undefined;
 };

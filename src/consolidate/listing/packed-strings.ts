@@ -15,9 +15,9 @@ export const openTextList = (): { push: (text: string) => void; list: () => Text
   const ends: number[] = [];
   return {
     push: (text) => {
-      const most = filled + text.length * 3;
-      if (most > bytes.length) {
-        const larger = Buffer.allocUnsafeSlow(most * 2);
+      const maxLength = filled + text.length * 3;
+      if (maxLength > bytes.length) {
+        const larger = Buffer.allocUnsafeSlow(maxLength * 2);
         bytes.copy(larger, 0, 0, filled);
         bytes = larger;
       }

@@ -21,12 +21,14 @@ export const s3Options = (config: Config): Omit<S3Options, 'clock'> => ({
  * that each location has one URL.
  * @throws ExpectedError if the directory does not exist
  */
-export const openSource = async (place: string, s3: Omit<S3Options, 'clock'>): Promise<Source> => {
-  if (/^s3:\/\/[^/]+/.test(place)) return { kind: 's3', url: place.replace(/\/+$/, ''), s3 };
-  const path = place.startsWith('file://') ? decodeURIComponent(new URL(place).pathname) : resolve(place);
+export const openSource = async (location: string, s3: Omit<S3Options, 'clock'>): Promise<Source> => {
+  if (/^s3:\/\/[^/]+/.test(location)) return { kind: 's3', url: location.replace(/\/+$/, ''), s3 };
+  const path = location.startsWith('file://')
+    ? decodeURIComponent(new URL(location).pathname)
+    : resolve(location);
   const root = await realpath(path).catch(() => undefined);
   if (root === undefined || !(await stat(root)).isDirectory()) {
-    const found = /^[\w+.-]+:\/\//.test(place) ? place : `no directory at ${path}`;
+    const found = /^[\w+.-]+:\/\//.test(location) ? location : `no directory at ${path}`;
     throw new ExpectedError(`expected a directory or s3://bucket/prefix to consolidate, found ${found}`);
   }
   return { kind: 'directory', url: pathToFileURL(root).href.replace(/\/$/, ''), root };

@@ -8,9 +8,9 @@ import { type Content, deferFile, keyAt, type ReadFiles, type ReadWork } from '.
  */
 const createReader = () => {
   let buffer = Buffer.allocUnsafeSlow(1 << 20);
-  return (file: number, size: number, most: number): Content => {
+  return (file: number, size: number, maxBytes: number): Content => {
     // Request one byte more than the listed size, to detect a file that has grown without an extra read.
-    let wanted = Math.min(size, most) + 1;
+    let wanted = Math.min(size, maxBytes) + 1;
     let length = 0;
     for (;;) {
       if (wanted + 1 > buffer.length) {
@@ -20,8 +20,8 @@ const createReader = () => {
       }
       const read = readSync(file, buffer, length, wanted - length, null);
       length += read;
-      if (read === 0 || length === size || length > most) return { bytes: buffer, length };
-      if (length === wanted) wanted = Math.min(most + 1, wanted * 2);
+      if (read === 0 || length === size || length > maxBytes) return { bytes: buffer, length };
+      if (length === wanted) wanted = Math.min(maxBytes + 1, wanted * 2);
     }
   };
 };

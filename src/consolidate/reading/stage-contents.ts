@@ -34,12 +34,12 @@ const fromAvro = (file: Buffer, maxBytes: number): Content | ParseFailure => {
  * Decompresses gzip, or converts an Avro file to JSON lines. The output size is capped, to stop decompression
  * bombs.
  */
-export const unpack = (content: Content, most: number): Content | ParseFailure => {
+export const unpack = (content: Content, maxBytes: number): Content | ParseFailure => {
   const packed = content.bytes.subarray(0, content.length);
-  if (isAvroFile(packed)) return fromAvro(packed, most);
+  if (isAvroFile(packed)) return fromAvro(packed, maxBytes);
   if (packed[0] !== 0x1f || packed[1] !== 0x8b) return content;
   try {
-    const plain = gunzipSync(packed, { maxOutputLength: most });
+    const plain = gunzipSync(packed, { maxOutputLength: maxBytes });
     const bytes = Buffer.allocUnsafeSlow(plain.length + 1);
     plain.copy(bytes);
     return { bytes, length: plain.length };

@@ -80,7 +80,7 @@ const readChunk = async (readFiles: ReadFiles, id: number, chunk: ReadChunk): Pr
 const run = async ({ source, limits }: WorkerSetup, port: NonNullable<typeof parentPort>): Promise<void> => {
   const work = createReadWork(limits);
   const reading = source.kind === 'directory' ? openDirectory(work, source) : await openBucket(work, source);
-  const answer = async (message: ToWorker): Promise<FromWorker | undefined> => {
+  const handleMessage = async (message: ToWorker): Promise<FromWorker | undefined> => {
     if (message.kind === 'stage') return void work.openStage(message);
     if (message.kind === 'finish') return work.finish();
     if (message.kind === 'list') {
@@ -97,16 +97,16 @@ const run = async ({ source, limits }: WorkerSetup, port: NonNullable<typeof par
   port.on('message', (message: ToWorker) => {
     const isRead = message.kind === 'read';
     const before = isRead ? opened : settled;
-    const answered = before
-      .then(() => answer(message))
+    const handled = before
+      .then(() => handleMessage(message))
       .catch((error: unknown): FromWorker => ({ kind: 'failed', message: String(error) }))
       // Transfer a folder's buffers to the other thread instead of copying them.
       .then(
         (reply) =>
           reply && port.postMessage(reply, reply.kind === 'listed' ? folderBlocks(reply.folder) : []),
       );
-    settled = Promise.all([settled, answered]);
-    if (!isRead) opened = answered;
+    settled = Promise.all([settled, handled]);
+    if (!isRead) opened = handled;
   });
 };
 

@@ -201,8 +201,8 @@ export const recordBatch = async (
   const id = batchCommitId(runId, index);
   const about = { id, runId, batch: index, table, source, at: at.toISOString() };
   const quarantine = { documents: quarantined, reasons, snapshotId: quarantineSnapshotId };
-  const told = { documents, rows, duplicates, conflicts, bytesIn, bytesOut, snapshotId, quarantine };
-  const body: BatchBody = { type: 'consolidate.batch_committed', ...about, ...told };
+  const totals = { documents, rows, duplicates, conflicts, bytesIn, bytesOut, snapshotId, quarantine };
+  const body: BatchBody = { type: 'consolidate.batch_committed', ...about, ...totals };
   const message = { id, runId, topic: feedbackTopic, key: table, schema: 'batch' };
   await queueFeedback(tx, { ...message, body: JSON.stringify(body) });
 };

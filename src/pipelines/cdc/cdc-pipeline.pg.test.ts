@@ -127,10 +127,10 @@ it('reports the WAL retained by an unread slot in the status, metrics and alerts
   const env = { SOURCE_URL: source.url };
   const [db, clock] = [database.pool, () => new Date()];
   const alerts = async (): Promise<string[]> => {
-    const told: string[] = [];
-    const log = { warn: (_: unknown, text: string) => told.push(text) } as unknown as Log;
+    const warnings: string[] = [];
+    const log = { warn: (_: unknown, text: string) => warnings.push(text) } as unknown as Log;
     await alertOn({ db, clock, log, env }, pipeline);
-    return told;
+    return warnings;
   };
   const read = await statusOf(source.url);
   const slot = { what: 'slot lastro_public_contas', limitBytes: 5_000_000, state: 'reserved' };
@@ -156,7 +156,7 @@ it('reports the WAL retained by an unread slot in the status, metrics and alerts
   expect(text).toContain('lastro_pipeline_source_unread_seconds{pipeline="contas"');
 
   // If the source is unreachable, the status reports the error instead of throwing.
-  const away = await statusOf('postgres://127.0.0.1:9/x');
-  expect(away.holdError).toContain('ECONNREFUSED');
-  expect(away.hold).toBeNull();
+  const unreachable = await statusOf('postgres://127.0.0.1:9/x');
+  expect(unreachable.holdError).toContain('ECONNREFUSED');
+  expect(unreachable.hold).toBeNull();
 });

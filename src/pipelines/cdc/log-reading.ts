@@ -32,14 +32,14 @@ export type LogLimits = { readonly changes: number; readonly bytes: number };
 export const readLogPage = async (
   request: Omit<ReplicationRequest, 'from' | 'signal'>,
   table: SourceTable,
-  place: LogCursor,
+  cursor: LogCursor,
   { upTo, limits, signal }: { upTo: bigint; limits: LogLimits; signal: AbortSignal },
 ): Promise<LogPage> => {
   const stream = await retryWhileInUse(
-    () => openReplication({ ...request, from: place.lsn, signal }),
+    () => openReplication({ ...request, from: cursor.lsn, signal }),
     signal,
   );
-  const page = openPage(table, place);
+  const page = openPage(table, cursor);
   try {
     for (;;) {
       const event = await stream.next();
@@ -55,15 +55,15 @@ export const readLogPage = async (
 
 type Open = { facts: TransactionFacts; count: number };
 
-const openPage = (table: SourceTable, place: LogCursor) => {
+const openPage = (table: SourceTable, cursor: LogCursor) => {
   const records: ChangeRecord[] = [];
   const missing: MissingValue[] = [];
   const relations = new Map<number, Relation>();
   const key = keyColumns(table).map(({ name }) => name);
   let transaction: Open | undefined;
-  let complete = place.lsn;
+  let complete = cursor.lsn;
   // Number of changes to skip in the page's first transaction.
-  let skip = place.skip;
+  let skip = cursor.skip;
 
   const page = {
     changes: 0,

@@ -38,7 +38,7 @@ export type ReplicationRequest = {
 /** Max buffered messages before the socket is paused. */
 const maxWaiting = 5_000;
 /** Interval for polling the server's WAL position, which an idle server does not send unprompted. */
-const askMs = 200;
+const pollMs = 200;
 
 /**
  * Opens a logical replication connection on a slot. It never confirms a position beyond `from`; `confirmSlot`
@@ -70,9 +70,9 @@ export const openReplication = async (request: ReplicationRequest): Promise<Repl
       fail(error);
     }
   });
-  const asking = setInterval(() => connection.sendCopyFromChunk(statusUpdate(from, true)), askMs);
+  const pollTimer = setInterval(() => connection.sendCopyFromChunk(statusUpdate(from, true)), pollMs);
   const close = async (): Promise<void> => {
-    clearInterval(asking);
+    clearInterval(pollTimer);
     signal.removeEventListener('abort', abort);
     fail(new Error('the replication stream was closed'));
     const ended = client.end();

@@ -23,10 +23,10 @@ export const guardSnapshot = (
   { minShare = 0.5, minRows = 1 }: FullSnapshot['guard'] = {},
   what = 'the snapshot',
 ): void => {
-  const least = Math.max(minRows, Math.ceil(before * minShare));
-  if (after < least)
+  const requiredRows = Math.max(minRows, Math.ceil(before * minShare));
+  if (after < requiredRows)
     throw new PipelineError(
-      `${what} has ${after} rows, expected at least ${least} (the previous one had ` +
+      `${what} has ${after} rows, expected at least ${requiredRows} (the previous one had ` +
         `${before}); no row was deleted. If this is correct, lower the guard for one run`,
     );
 };

@@ -6,7 +6,7 @@ import { isCron } from './cron.ts';
 // Types are erased before a pipeline file runs, so these schemas reject invalid and misspelled options at
 // runtime.
 
-const whole = (least: number) => z.int().min(least).optional();
+const whole = (min: number) => z.int().min(min).optional();
 const fn = z.custom<() => never>((value) => typeof value === 'function', 'expected a function');
 const isRight = (check: () => unknown): boolean => {
   try {

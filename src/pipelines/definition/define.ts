@@ -16,12 +16,12 @@ import { httpFaults, requestSlices } from './http-faults.ts';
 const columnShape = /^[a-z][a-z0-9_]*$/;
 
 /** Returns the validation errors in the relations between a declaration's parts. */
-const faultsOf = (declaration: PipelineDeclaration): string[] => {
+const consistencyErrors = (declaration: PipelineDeclaration): string[] => {
   const { source, silver, windows, gold = [] } = declaration;
   const slices = requestSlices(declaration);
-  const faults: string[] = [];
+  const errors: string[] = [];
   const expect = (holds: boolean, message: string): void => {
-    if (!holds) faults.push(message);
+    if (!holds) errors.push(message);
   };
   const columns = Object.keys(silver.columns);
   for (const [column, { from }] of Object.entries(silver.columns)) {
@@ -75,7 +75,7 @@ const faultsOf = (declaration: PipelineDeclaration): string[] => {
     source.kind !== 'stream' || (!('full' in windows) && slices.length === 0),
     'source: a stream needs time windows (not full) and cannot have slices',
   );
-  if (source.kind === 'http') faults.push(...httpFaults(source, declaration));
+  if (source.kind === 'http') errors.push(...httpFaults(source, declaration));
   for (const { kind, onFail } of declaration.checks ?? []) {
     expect(
       onFail !== 'quarantine' || ['not_null', 'accepted_values', 'range', 'reference'].includes(kind),
@@ -83,14 +83,14 @@ const faultsOf = (declaration: PipelineDeclaration): string[] => {
     );
   }
   expect(new Set(gold.map((table) => table.name)).size === gold.length, 'gold: a name is used twice');
-  faults.push(...freshnessFaults(declaration));
-  return faults;
+  errors.push(...freshnessErrors(declaration));
+  return errors;
 };
 
-const freshnessFaults = ({ name, freshness, gold = [], silver }: PipelineDeclaration): string[] => {
+const freshnessErrors = ({ name, freshness, gold = [], silver }: PipelineDeclaration): string[] => {
   const own = [`silver.${name}`, ...gold.map((table) => `gold.${table.name}`)];
   const tables = freshness?.tables ?? [];
-  const faults = tables.flatMap(({ table, column, by, except }) => {
+  const errors = tables.flatMap(({ table, column, by, except }) => {
     if (!own.includes(table))
       return [`freshness.tables: expected one of ${own.join(', ')}, found ${JSON.stringify(table)}`];
     const unknown = [column, ...(by === undefined ? [] : [by])].filter(
@@ -104,7 +104,7 @@ const freshnessFaults = ({ name, freshness, gold = [], silver }: PipelineDeclara
     ];
   });
   const isOnce = new Set(tables.map(({ table }) => table)).size === tables.length;
-  return isOnce ? faults : [...faults, 'freshness.tables: a table is listed twice'];
+  return isOnce ? errors : [...errors, 'freshness.tables: a table is listed twice'];
 };
 
 /**
@@ -112,16 +112,16 @@ const freshnessFaults = ({ name, freshness, gold = [], silver }: PipelineDeclara
  * @throws ExpectedError listing all validation errors
  */
 export const definePipeline = (declaration: PipelineDeclaration): Pipeline => {
-  const faults = shapeErrors(declaration);
+  const errors = shapeErrors(declaration);
   try {
-    faults.push(...faultsOf(declaration));
+    errors.push(...consistencyErrors(declaration));
   } catch (error) {
     // Missing or malformed parts can make this check throw, but they are already reported as shape errors.
-    if (faults.length === 0) throw error;
+    if (errors.length === 0) throw error;
   }
-  if (faults.length > 0) {
+  if (errors.length > 0) {
     throw new ExpectedError(
-      `pipeline ${declaration.name} is not valid:\n${faults.map((f) => `  ${f}`).join('\n')}`,
+      `pipeline ${declaration.name} is not valid:\n${errors.map((f) => `  ${f}`).join('\n')}`,
     );
   }
   const { source, silver } = declaration;
@@ -155,7 +155,7 @@ export type PipelineKit = typeof pipelineKit;
  * @throws ExpectedError naming everything that is wrong
  */
 export const defineSqlModel = (model: Gold): Gold => {
-  const faults = goldErrors(model);
-  if (faults.length > 0) throw new ExpectedError(`SQL model ${model.name}:\n  ${faults.join('\n  ')}`);
+  const errors = goldErrors(model);
+  if (errors.length > 0) throw new ExpectedError(`SQL model ${model.name}:\n  ${errors.join('\n  ')}`);
   return model;
 };

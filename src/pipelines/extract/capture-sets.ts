@@ -38,23 +38,23 @@ const selectSets = `SELECT set_id AS "setId", source, window_from AS "from", win
 export type SetKey = Window & { readonly pipeline: string; readonly source: CadenceName };
 
 /** Returns the window's capture set that is in progress, or undefined. */
-export const findOpenSet = async (db: Db, place: SetKey): Promise<CaptureSet | undefined> => {
+export const findOpenSet = async (db: Db, key: SetKey): Promise<CaptureSet | undefined> => {
   const { rows } = await db.query<CaptureSet>(
     `${selectSets} WHERE pipeline = $1 AND source = $2 AND window_from = $3 AND window_to = $4 AND state = 'open'`,
-    [place.pipeline, place.source, place.from, place.to],
+    [key.pipeline, key.source, key.from, key.to],
   );
   return rows[0];
 };
 
 export const openSet = async (
   tx: Tx,
-  place: SetKey,
+  key: SetKey,
   { setId, progress, at }: { setId: string; progress: Progress; at: Date },
 ): Promise<void> => {
   await tx.query(
     `INSERT INTO pipeline_sets (set_id, pipeline, source, window_from, window_to, state, progress, opened_at)
      VALUES ($1, $2, $3, $4, $5, 'open', $6, $7)`,
-    [setId, place.pipeline, place.source, place.from, place.to, JSON.stringify(progress), at],
+    [setId, key.pipeline, key.source, key.from, key.to, JSON.stringify(progress), at],
   );
 };
 

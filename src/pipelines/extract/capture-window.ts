@@ -180,7 +180,7 @@ const readWindow = async (
       const slice = { ...range.slice, ...at.children?.slices[0] };
       const add = (capture: Capture): void => batch.add(at.request, { ...range, slice }, capture);
       const isParent = source.kind === 'http' && source.parent !== undefined && !at.children;
-      const asked = {
+      const pageRequest = {
         ...range,
         slice,
         since,
@@ -192,9 +192,9 @@ const readWindow = async (
         isFullList: 'full' in pipeline.windows,
         knownSize: sizes?.get(at.request),
       };
-      const page = await read(asked, at, add, signal);
-      const step = nextStep(source, { ...asked, openedAt: reading.openedAt }, at, page);
-      repeats.add(asked, page);
+      const page = await read(pageRequest, at, add, signal);
+      const step = nextStep(source, { ...pageRequest, openedAt: reading.openedAt }, at, page);
+      repeats.add(pageRequest, page);
       add(step.capture);
       deps.onPage?.(step.capture);
       progress = step.progress;

@@ -67,7 +67,7 @@ const keptHeaders =
   /^(date|etag|last-modified|content-(type|length|encoding|language)|retry-after|link|x-(ratelimit|request|correlation)-.*|ratelimit.*|age|cache-control)$/;
 
 /** Rejection reasons that are transient, and so are retried. */
-const passing = new Set([
+const retryableReasons = new Set([
   'throttled',
   'server_error',
   'timeout',
@@ -216,15 +216,18 @@ export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDe
       onRefused(capture);
       if (capture.refused === 'moved' || capture.refused === 'incomplete')
         throw new PaginationLostError(`${capture.address}: ${capture.detail}`);
-      if (attempt >= tries || !passing.has(capture.refused)) {
+      if (attempt >= tries || !retryableReasons.has(capture.refused)) {
         const place = `${capture.method} ${capture.address}, page ${state.page + 1}`;
         throw new PipelineError(
           `${place}: ${capture.refused} (${capture.detail}) after ${attempt} ${attempt === 1 ? 'try' : 'tries'}`,
         );
       }
-      const asked = Number(capture.headers['retry-after'] ?? Number.NaN) * 1000;
+      const retryAfterMs = Number(capture.headers['retry-after'] ?? Number.NaN) * 1000;
       const backoff = delayMs * 2 ** (attempt - 1) * (0.75 + Math.random() / 2);
-      await pause(Math.min(maxDelayMs, Number.isFinite(asked) ? Math.max(asked, delayMs) : backoff), signal);
+      await pause(
+        Math.min(maxDelayMs, Number.isFinite(retryAfterMs) ? Math.max(retryAfterMs, delayMs) : backoff),
+        signal,
+      );
     }
   };
 };
@@ -243,12 +246,12 @@ const acceptPage = (
   source: HttpSource,
   { knownSize, isFullList, keyPaths }: PageRequest,
   state: PageState,
-  answer: HttpResponse,
+  httpResponse: HttpResponse,
 ) => {
   const pagination = source.pagination ?? { kind: 'none' };
   const response = {
-    ...parseResponse(source, answer, mayBePastEnd(pagination, state)),
-    headers: answer.headers,
+    ...parseResponse(source, httpResponse, mayBePastEnd(pagination, state)),
+    headers: httpResponse.headers,
   };
   if (hasMoved(pagination, state, response, { keyPaths })) throw new Refusal('moved', rowsMoved);
   const canCount = hasPlaceholder(source, 'page', 'offset');
@@ -288,7 +291,7 @@ const readHttp = async (
   const begun = performance.now();
   const limits = { timeoutMs: source.timeoutMs ?? defaultTimeoutMs, signal };
   let token: string | undefined;
-  const ask = async (): Promise<HttpResponse> => {
+  const sendRequest = async (): Promise<HttpResponse> => {
     token = await deps.tokens?.(signal, token);
     const headers = declared.map(([name, value]) => [name, headerValue(value, deps.env, name)]);
     return deps.send({
@@ -300,27 +303,27 @@ const readHttp = async (
       body,
     });
   };
-  let answer: HttpResponse | undefined;
-  let taken: ReturnType<typeof acceptPage> | undefined;
+  let httpResponse: HttpResponse | undefined;
+  let accepted: ReturnType<typeof acceptPage> | undefined;
   let refusal: Refusal | undefined;
   try {
-    answer = await ask();
+    httpResponse = await sendRequest();
     // A token may be revoked before it expires, so retry once with a new one.
-    if (answer.status === 401 && source.auth) answer = await ask();
-    taken = acceptPage(source, request, state, answer);
+    if (httpResponse.status === 401 && source.auth) httpResponse = await sendRequest();
+    accepted = acceptPage(source, request, state, httpResponse);
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     refusal = error;
   }
-  const bytes = answer?.body ?? new Uint8Array();
+  const bytes = httpResponse?.body ?? new Uint8Array();
   const headers = Object.fromEntries(
-    Object.entries(answer?.headers ?? {}).filter(([name]) => keptHeaders.test(name)),
+    Object.entries(httpResponse?.headers ?? {}).filter(([name]) => keptHeaders.test(name)),
   );
   const capture: Capture = {
     method,
     address,
     sent: Object.fromEntries(sent),
-    status: answer?.status ?? null,
+    status: httpResponse?.status ?? null,
     headers,
     body: bytes,
     bodyHash: sha256(bytes),
@@ -328,12 +331,12 @@ const readHttp = async (
     page: state.page,
     fetchedAt: deps.clock(),
     ms: Math.round(performance.now() - begun),
-    records: taken?.records ?? null,
+    records: accepted?.records ?? null,
     refused: refusal?.kind ?? null,
     detail: refusal?.message ?? null,
     watermark: null,
   };
-  return { capture, after: taken?.after, response: taken?.response, partial: taken?.partial };
+  return { capture, after: accepted?.after, response: accepted?.response, partial: accepted?.partial };
 };
 
 const readCustom = async (

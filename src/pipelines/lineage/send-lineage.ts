@@ -91,7 +91,7 @@ type ReceiverOptions = {
 
 const post = async ({ url, apiKey, timeoutMs = 5_000 }: ReceiverOptions, event: RunEvent): Promise<void> => {
   const address = new URL('api/v1/lineage', url.endsWith('/') ? url : `${url}/`);
-  const answer = await request(address, {
+  const response = await request(address, {
     method: 'POST',
     headers: {
       'content-type': 'application/json',
@@ -101,8 +101,8 @@ const post = async ({ url, apiKey, timeoutMs = 5_000 }: ReceiverOptions, event: 
     signal: AbortSignal.timeout(timeoutMs),
   });
   // Drain the body to release the connection.
-  await answer.body.dump();
-  if (answer.statusCode >= 300) throw new Error(`expected 2xx, found ${answer.statusCode}`);
+  await response.body.dump();
+  if (response.statusCode >= 300) throw new Error(`expected 2xx, found ${response.statusCode}`);
 };
 
 /**
@@ -112,7 +112,7 @@ const post = async ({ url, apiKey, timeoutMs = 5_000 }: ReceiverOptions, event: 
 export const lineageReceiver =
   (options: ReceiverOptions) =>
   async (events: readonly RunEvent[]): Promise<string[]> => {
-    let taken = 0;
+    let sent = 0;
     try {
       if (options.url.startsWith('file:')) {
         const lines = events.map((event) => `${JSON.stringify(event)}\n`).join('');
@@ -121,12 +121,12 @@ export const lineageReceiver =
       }
       for (const event of events) {
         await post(options, event);
-        taken++;
+        sent++;
       }
       return [];
     } catch (error) {
       return events
-        .slice(taken)
+        .slice(sent)
         .map(
           ({ eventType, job }) =>
             `could not deliver the lineage event ${eventType} of ${job.name}: ${messageOf(error)}`,

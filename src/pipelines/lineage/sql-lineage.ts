@@ -78,7 +78,7 @@ const originsOf = (paths: readonly string[][], { place, scope, before }: Context
     return [...(found ?? [])];
   });
 
-const note = ({ reading }: Place, origins: readonly Origin[], influence: Influence): void => {
+const recordInfluence = ({ reading }: Place, origins: readonly Origin[], influence: Influence): void => {
   for (const { table, column } of origins) {
     reading.influences.set(`${influence}\n${table}\n${column}`, { table, column, influence });
   }
@@ -89,8 +89,8 @@ const inside = ({ place, scope }: Context): Place => ({ ...place, outer: scope }
 /** Returns the origins of an expression's value, and records its indirect influences. */
 const valueOrigins = (expression: Node, context: Context): Origin[] => {
   const { columns, conditions, windows, queries, isAggregate } = partsOf(expression);
-  note(context.place, originsOf(conditions, context), 'CONDITIONAL');
-  note(context.place, originsOf(windows, context), 'WINDOW');
+  recordInfluence(context.place, originsOf(conditions, context), 'CONDITIONAL');
+  recordInfluence(context.place, originsOf(windows, context), 'WINDOW');
   const inner = queries.flatMap((node) =>
     queryColumns(node, inside(context)).flatMap(({ origins }) => origins),
   );
@@ -102,9 +102,10 @@ const valueOrigins = (expression: Node, context: Context): Origin[] => {
 /** Records the columns of a condition, grouping or ordering as influences. */
 const depend = (expression: unknown, influence: Influence, context: Context): void => {
   const { columns, conditions, windows, queries } = partsOf(expression);
-  note(context.place, originsOf([...columns, ...conditions, ...windows], context), influence);
+  recordInfluence(context.place, originsOf([...columns, ...conditions, ...windows], context), influence);
   for (const node of queries) {
-    for (const { origins } of queryColumns(node, inside(context))) note(context.place, origins, influence);
+    for (const { origins } of queryColumns(node, inside(context)))
+      recordInfluence(context.place, origins, influence);
   }
 };
 
@@ -163,7 +164,7 @@ const joinSources = (node: Node, place: Place): Source[] => {
   const context = { place, scope: { sources: [...left, ...right], outer: place.outer }, before: [] };
   depend(node.condition, 'JOIN', context);
   const using = names(node.using_columns).map((name) => [name]);
-  note(place, originsOf(using, context), 'JOIN');
+  recordInfluence(place, originsOf(using, context), 'JOIN');
   return [...left, ...right];
 };
 
@@ -195,7 +196,8 @@ const selectColumns = (node: Node, place: Place): LineageColumn[] => {
   for (const group of nodes(node.group_expressions)) {
     // `GROUP BY 1` stands for the first column.
     const position = isNode(group.value) ? group.value.value : undefined;
-    if (typeof position === 'number') note(place, columns[position - 1]?.origins ?? [], 'GROUP_BY');
+    if (typeof position === 'number')
+      recordInfluence(place, columns[position - 1]?.origins ?? [], 'GROUP_BY');
     else depend(group, 'GROUP_BY', context);
   }
   for (const modifier of nodes(node.modifiers)) depend(modifier.orders, 'SORT', context);

@@ -49,10 +49,10 @@ const pipeline = definePipeline({
 
 /** Returns the alerts, which are logged as warnings when ServiceNow is not configured. */
 const alerts = async (clock: () => Date): Promise<string[]> => {
-  const told: string[] = [];
-  const log = { warn: (_: unknown, text: string) => told.push(text) } as unknown as Log;
+  const warnings: string[] = [];
+  const log = { warn: (_: unknown, text: string) => warnings.push(text) } as unknown as Log;
   await alertOn({ db: database.pool, clock, log, env: {} }, pipeline);
-  return told;
+  return warnings;
 };
 
 describe('table freshness', () => {
@@ -100,8 +100,8 @@ describe('table freshness', () => {
         stale: false,
       },
     ]);
-    const told = await alerts(at('2024-01-12T03:00:00Z'));
-    expect(told).toEqual([
+    const warnings = await alerts(at('2024-01-12T03:00:00Z'));
+    expect(warnings).toEqual([
       expect.stringContaining('its newest window ended 51 h ago, the target is 48 h'),
       expect.stringContaining(
         'silver.idades 11: newest row is 51 h old, the target is 48 h; silver.idades 7: no rows, the target is 24 h; gold.idades_mes: newest row is 243 h old',

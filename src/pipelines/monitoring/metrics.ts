@@ -93,13 +93,13 @@ export const watchPipelines = (deps: GaugeDeps, catalogue: () => Promise<Catalog
 
 const watchHolds = ({ metrics, log, env }: GaugeDeps, declared: () => Promise<readonly Pipeline[]>): void => {
   type Holds = (readonly [pipeline: string, SourceHold])[];
-  let asked: Promise<Holds> | undefined;
-  let askedAt = Number.NEGATIVE_INFINITY;
-  const ask = (): Promise<Holds> => {
-    if (asked && performance.now() - askedAt < holdEveryMs) return asked;
-    askedAt = performance.now();
-    asked = declared().then(async (pipelines) => (await Promise.all(pipelines.map(holdOf))).flat());
-    return asked;
+  let cached: Promise<Holds> | undefined;
+  let fetchedAt = Number.NEGATIVE_INFINITY;
+  const fetchHolds = (): Promise<Holds> => {
+    if (cached && performance.now() - fetchedAt < holdEveryMs) return cached;
+    fetchedAt = performance.now();
+    cached = declared().then(async (pipelines) => (await Promise.all(pipelines.map(holdOf))).flat());
+    return cached;
   };
   const holdOf = async (pipeline: Pipeline): Promise<Holds> => {
     const { hold, error } = await fetchRetention(pipeline, env);
@@ -115,7 +115,7 @@ const watchHolds = ({ metrics, log, env }: GaugeDeps, declared: () => Promise<re
       registers: [metrics],
       async collect() {
         this.reset();
-        for (const [pipeline, hold] of await ask()) this.set({ pipeline }, value(hold));
+        for (const [pipeline, hold] of await fetchHolds()) this.set({ pipeline }, value(hold));
       },
     });
   };

@@ -41,9 +41,9 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
   const hours = await windowAge(pool, pipeline, now);
   const age = Number.isFinite(hours) ? Math.round(hours) : null;
   const freshness = pipeline.freshness?.hours ?? null;
-  const owed: string[] = [];
+  const staleGold: string[] = [];
   for (const node of graph.filter(({ owner }) => owner === pipeline.name)) {
-    if (await readStaleness(pool, node.model)) owed.push(node.name);
+    if (await readStaleness(pool, node.model)) staleGold.push(node.name);
   }
   await withLazySession(deps, (session) => measureFreshness(deps, session, pipeline));
   const { hold, error: holdError } = await fetchRetention(pipeline, deps.env);
@@ -58,7 +58,7 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
     modelChanged: await isModelChanged(pool, pipeline),
     quarantined: await countQuarantine(deps, pipeline),
     // Names of the stale gold tables.
-    goldOwed: owed,
+    goldOwed: staleGold,
     lastRuns: (await listRuns(pool, { kinds: [pipelineKind], subject: pipeline.name, limit: 5 })).map(
       runView,
     ),

@@ -10,7 +10,7 @@ import { committedRecords } from './kafka-records.ts';
 /**
  * Max bytes per fetch response, and per partition in it, so that a busy partition leaves room for the others.
  */
-const answerBytes = 8 * 1024 ** 2;
+const responseBytes = 8 * 1024 ** 2;
 const partitionBytes = 1024 ** 2;
 
 type Partition = { readonly name: string; readonly index: number; readonly leader: number };
@@ -94,13 +94,13 @@ export const openKafkaTopic = (
     partitions: readonly Partition[],
     waitMs: number,
   ): Promise<(StreamEvent & { key: Buffer | null; value: Buffer | null })[]> => {
-    const askedAt = clock();
-    const answer = await consumer.fetch({
+    const requestedAt = clock();
+    const response = await consumer.fetch({
       node,
       maxWaitTime: waitMs,
       // The broker waits for this many bytes or the max wait time, which gives fewer and larger responses.
       minBytes: partitionBytes,
-      maxBytes: answerBytes,
+      maxBytes: responseBytes,
       topics: [
         {
           topicId: id,
@@ -114,19 +114,21 @@ export const openKafkaTopic = (
         },
       ],
     });
-    const answered = new Map(
-      answer.responses.flatMap((each) => each.partitions.map((part) => [part.partitionIndex, part] as const)),
+    const byPartition = new Map(
+      response.responses.flatMap((each) =>
+        each.partitions.map((part) => [part.partitionIndex, part] as const),
+      ),
     );
     return partitions.flatMap(({ name, index }) => {
       const state = known.get(name);
       if (!state) return [];
       // The response omits partitions without new data.
-      const part = answered.get(index);
+      const part = byPartition.get(index);
       const { records, next } = part ? committedRecords(part, state.next) : { records: [], next: state.next };
       state.next = next;
       if (part) state.end = part.lastStableOffset;
       const last = records.at(-1);
-      if (next >= state.end) state.readUntil = askedAt;
+      if (next >= state.end) state.readUntil = requestedAt;
       else if (last) state.readUntil = last.at;
       return records.map(({ record, offset, at }) => ({
         partition: name,

@@ -106,7 +106,7 @@ export const openKinesisStream = (
   const nameOf = (shardId = ''): string => `${madeAt}/${shardId}`;
 
   /** Starts tracking the shards whose parents are fully read or have expired. */
-  const takeUp = (positions: ReadonlyMap<string, string>): void => {
+  const trackReadyShards = (positions: ReadonlyMap<string, string>): void => {
     const placeOf = (name: string): Place | undefined => {
       const kept = positions.get(name);
       return known.get(name)?.place ?? (kept === undefined ? undefined : parsePlace(kept));
@@ -154,16 +154,16 @@ export const openKinesisStream = (
   ): Promise<StreamEvent[]> => {
     const partition = nameOf(shardId);
     const range = { first: BigInt(hashes?.StartingHashKey ?? 0), last: BigInt(hashes?.EndingHashKey ?? 0) };
-    const askedAt = clock().getTime();
+    const requestedAt = clock().getTime();
     try {
       // Kinesis silently moves an iterator at an expired position to the oldest record.
       const isTrimmed =
-        state.iterator === undefined && askedAt - (state.place.readUntilMs ?? askedAt) > retentionMs;
+        state.iterator === undefined && requestedAt - (state.place.readUntilMs ?? requestedAt) > retentionMs;
       if (isTrimmed) state.hasLoss = true;
       state.iterator ??= await iteratorAt(shardId, state.place);
-      const answer = await client.send(new GetRecordsCommand({ ShardIterator: state.iterator }));
+      const response = await client.send(new GetRecordsCommand({ ShardIterator: state.iterator }));
       let { count, after } = state.place;
-      const events = (answer.Records ?? []).flatMap((record): StreamEvent[] => {
+      const events = (response.Records ?? []).flatMap((record): StreamEvent[] => {
         const {
           SequenceNumber: sequence = '',
           PartitionKey: key = '',
@@ -173,15 +173,15 @@ export const openKinesisStream = (
         return unpackRecord(key, data, range).map((event) => ({
           partition,
           position: count++,
-          publishedAt: record.ApproximateArrivalTimestamp ?? new Date(askedAt),
+          publishedAt: record.ApproximateArrivalTimestamp ?? new Date(requestedAt),
           key: Buffer.from(event.key),
           headers: [['sequenceNumber', sequence]],
           value: event.data,
         }));
       });
-      state.iterator = answer.NextShardIterator;
-      const readUntilMs = askedAt - (answer.MillisBehindLatest ?? 0);
-      state.place = { count, after, ended: answer.NextShardIterator === undefined, readUntilMs };
+      state.iterator = response.NextShardIterator;
+      const readUntilMs = requestedAt - (response.MillisBehindLatest ?? 0);
+      state.place = { count, after, ended: response.NextShardIterator === undefined, readUntilMs };
       state.readUntil = new Date(readUntilMs);
       return events;
     } catch (error) {
@@ -210,7 +210,7 @@ export const openKinesisStream = (
     );
     if (shards.length === 0 || !isWhole) shards = await listShards();
     closeExpired(positions);
-    takeUp(positions);
+    trackReadyShards(positions);
     const open = shards
       .flatMap((shard) => {
         const state = known.get(nameOf(shard.ShardId));

@@ -23,7 +23,7 @@ const pageSize = 5_000;
 export const openOutbox = (db: Db, clock: () => Date): EventSource => ({
   read: async (positions, waitMs) => {
     const from = positions.get(partition) ?? '0-0';
-    const askedAt = clock();
+    const requestedAt = clock();
     const { rows } = await db.query<Message>(
       `SELECT mensagem_id, area_id, tipo, envelope_id, corpo, data_criacao, transacao::text, sequencia::text
        FROM mensagens m
@@ -51,7 +51,7 @@ export const openOutbox = (db: Db, clock: () => Date): EventSource => ({
           partition,
           {
             next: last ? `${last.transacao}-${last.sequencia}` : from,
-            readUntil: last && rows.length === pageSize ? last.data_criacao : askedAt,
+            readUntil: last && rows.length === pageSize ? last.data_criacao : requestedAt,
             lost: 0n,
           },
         ],

@@ -12,7 +12,7 @@ import { type StreamGaugeDeps, watchStreams } from './metrics.ts';
 import { openOutbox } from './outbox-source.ts';
 
 /** Delay before a worker retries a stream after an error, or takes it over from a dead process. */
-const againMs = 10_000;
+const retryMs = 10_000;
 
 export type StreamWorkDeps = StreamGaugeDeps & {
   readonly db: Pool;
@@ -57,7 +57,7 @@ export const workOnStreams = (deps: StreamWorkDeps): { close: () => Promise<void
     opened.defer(lake.close);
     return lake;
   });
-  const keepFollowing = async ({ name, source }: StreamSetting): Promise<void> => {
+  const keepConsuming = async ({ name, source }: StreamSetting): Promise<void> => {
     // The last logged error, so that an error that repeats every ten seconds is logged once.
     let logged: string | undefined;
     const onCommit = (): void => {
@@ -73,16 +73,16 @@ export const workOnStreams = (deps: StreamWorkDeps): { close: () => Promise<void
           signal,
         );
       } catch (error) {
-        const said = messageOf(error);
-        if (!(error instanceof LeaseHeldError) && said !== logged) {
+        const message = messageOf(error);
+        if (!(error instanceof LeaseHeldError) && message !== logged) {
           log.error({ err: error, stream: name }, 'stream stalled; will retry');
-          logged = said;
+          logged = message;
         }
       }
-      await sleep(againMs, undefined, { signal }).catch(() => {});
+      await sleep(retryMs, undefined, { signal }).catch(() => {});
     }
   };
-  const following = streams.map(keepFollowing);
+  const following = streams.map(keepConsuming);
   return {
     close: async () => {
       stopping.abort();

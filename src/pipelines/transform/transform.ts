@@ -96,10 +96,10 @@ const requireExpected = async (
       const found = captures
         .filter(({ request }) => request === index)
         .reduce((sum, { records }) => sum + records, 0);
-      const least = expects({ from, to, slice });
-      if (found < least) {
+      const minRecords = expects({ from, to, slice });
+      if (found < minRecords) {
         throw new ExpectationError(
-          `${pipeline.name} ${JSON.stringify(slice)} [${from.toISOString()}, ${to.toISOString()}): expected at least ${least} records, ` +
+          `${pipeline.name} ${JSON.stringify(slice)} [${from.toISOString()}, ${to.toISOString()}): expected at least ${minRecords} records, ` +
             `found ${found} in a successful response; the window stays open`,
         );
       }
@@ -178,7 +178,7 @@ const merge = async (
       runId: request.run.runId,
       at: sets.at(-1)?.completedAt ?? new Date(0),
     });
-    const answers = {
+    const mergedSets = {
       waiting,
       inputHash,
       seen: merged.changed ? { ...seen, changedTo: seenTo } : seen,
@@ -191,7 +191,7 @@ const merge = async (
       ...quality.flatMap(qualityChanges),
       ...(listChanges ? [appendChanges(listChanges)] : []),
     ];
-    await commitSilver(deps, request, answers, { changes, quarantine, deletions: merged.deletions });
+    await commitSilver(deps, request, mergedSets, { changes, quarantine, deletions: merged.deletions });
     return { state: 'done', report };
   });
 };
@@ -218,10 +218,10 @@ export const withProposal = async <T>(
   work: (proposal: Proposal) => Promise<T>,
 ): Promise<T> => {
   try {
-    const lines = await understood(pipeline, () => readLines(deps, pipeline, scope));
+    const lines = await asPipelineError(pipeline, () => readLines(deps, pipeline, scope));
     await deps.failpoint?.('after-typing');
     const ofRows = await quarantineByChecks(deps, pipeline, lines);
-    await using merged = await understood(pipeline, () => mergeLines(deps, pipeline, lines, scope));
+    await using merged = await asPipelineError(pipeline, () => mergeLines(deps, pipeline, lines, scope));
     const budget = await budgetNotices(deps, pipeline, merged);
     const ofTables = await checkSilver(deps, pipeline, merged);
     const partial = scope.sets.at(-1)?.progress.partial;
@@ -240,7 +240,7 @@ export const withProposal = async <T>(
  * Converts unexpected errors caused by a response to PipelineError, so that it cannot block later windows.
  * System and PostgreSQL errors, which have a `code`, are rethrown.
  */
-const understood = async <T>(pipeline: Pipeline, step: () => Promise<T>): Promise<T> => {
+const asPipelineError = async <T>(pipeline: Pipeline, step: () => Promise<T>): Promise<T> => {
   try {
     return await step();
   } catch (error) {
@@ -350,15 +350,15 @@ const budgetNotices = async (
 ): Promise<string[]> => {
   if (counts.quarantined === 0) return [];
   const budget = silver.budget ?? { share: 0.05 };
-  const most = 'rows' in budget ? budget.rows : Math.floor(budget.share * counts.records);
+  const maxQuarantined = 'rows' in budget ? budget.rows : Math.floor(budget.share * counts.records);
   const shown = `${counts.quarantined} of ${counts.records} rows go to quarantine`;
-  if (counts.quarantined <= most) return [`${shown}; the budget allows ${most}`];
+  if (counts.quarantined <= maxQuarantined) return [`${shown}; the budget allows ${maxQuarantined}`];
   const [first] = await allRows(
     session.connection,
     `SELECT concat_ws(': ', 'record ' || (_registro % ${recordsPerResponse} + 1), '"' || field || '"', detail) AS fault FROM ${faults} ORDER BY _registro LIMIT 1`,
   );
   throw new PipelineError(
-    `${name}: ${shown}, and the budget allows ${most}; nothing was committed to silver. Correct the data or the contract, or raise the budget. First: ${maskText(String(first?.['fault']))}`,
+    `${name}: ${shown}, and the budget allows ${maxQuarantined}; nothing was committed to silver. Correct the data or the contract, or raise the budget. First: ${maskText(String(first?.['fault']))}`,
   );
 };
 
