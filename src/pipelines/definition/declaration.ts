@@ -13,10 +13,7 @@ export type { Incremental, Pagination, ParentRequest };
 /** A value read from the environment at request time. Bronze stores the variable's name, never its value. */
 export type Secret = { readonly secret: string; readonly prefix?: string };
 
-/**
- * A base URL that an environment variable can override, so that the same code runs against the real API or a
- * stand-in.
- */
+/** A base URL that an environment variable can override, for example to use a stand-in. */
 export type BaseUrl = { readonly env: string; readonly default: string };
 
 export type Retry = {
@@ -28,10 +25,7 @@ export type Retry = {
   readonly maxDelayMs?: number;
 };
 
-/**
- * OAuth 2.0 client credentials (RFC 6749, 4.4). A token is requested, cached until it expires, and sent as a
- * bearer token.
- */
+/** OAuth 2.0 client credentials (RFC 6749, 4.4). The bearer token is cached until it expires. */
 export type ClientCredentials = {
   readonly kind: 'client_credentials';
   /** The token endpoint. */
@@ -53,19 +47,14 @@ export type HttpSource = {
   readonly path: string;
   /** HTTP method. Default GET. */
   readonly method?: 'GET' | 'POST';
-  /**
-   * JSON body template of a POST, with the same placeholders. Values are escaped for use inside JSON strings.
-   */
+  /** JSON body template of a POST, with the same placeholders. Values are JSON-escaped. */
   readonly body?: string;
   readonly headers?: Readonly<Record<string, string | Secret>>;
   /** OAuth authentication. By default, only `headers` are sent. */
   readonly auth?: ClientCredentials;
   /** How the API paginates. Default: no pagination. */
   readonly pagination?: Pagination;
-  /**
-   * Path of the list of records in the response: `value`, `data.items`. Default: the response is the list, or
-   * one record.
-   */
+  /** Path of the records in the response: `data.items`. Default: the root, a list or one record. */
   readonly records?: string;
   /** Requests `path` once for each record of another list: `/orders/{slice.order}/items`. */
   readonly parent?: ParentRequest;
@@ -115,43 +104,27 @@ export type CustomSource = {
     readonly env: NodeJS.ProcessEnv;
     readonly signal: AbortSignal;
   }) => Promise<SourcePage>;
-  /**
-   * Called after the window that ends at `watermark` is committed. The source may then discard earlier data.
-   */
+  /** Called once the window that ends at `watermark` is committed; earlier data may then be discarded. */
   readonly acknowledge?: (watermark: string, env: NodeJS.ProcessEnv) => Promise<void>;
-  /**
-   * Reports the data that the source retains until this pipeline reads it, or null if none yet. Used by
-   * status and alerts.
-   */
+  /** Reports the unread data that the source retains (null if none yet), for status and alerts. */
   readonly hold?: (env: NodeJS.ProcessEnv) => Promise<SourceHold | null>;
-  /**
-   * For a full list: returns the `watermark` that a read would give now. If it has changed, the list is read
-   * again.
-   */
+  /** For a full list: the `watermark` that a read would give now. A change triggers a new read. */
   readonly version?: (env: NodeJS.ProcessEnv) => Promise<string | null>;
-  /**
-   * True if the source returns changes in chronological order, like a log. `newest` then ranks only within a
-   * response.
-   */
+  /** True if changes come in chronological order (a log). `newest` then ranks only within a response. */
   readonly inOrder?: boolean;
   /** This source, adapted to the pipeline's declared columns. `definePipeline` calls it. */
   readonly forSilver?: (silver: Silver) => CustomSource;
   readonly retry?: Retry;
 };
 
-/**
- * Data that a source retains for a pipeline and that grows until it is read, such as the WAL of a replication
- * slot.
- */
+/** Data that a source retains until the pipeline reads it, such as the WAL of a replication slot. */
 export type SourceHold = {
   /** Display name, such as `slot lastro_public_contas`. */
   readonly what: string;
   readonly bytes: number;
   /** An alert is raised above this size. */
   readonly limitBytes: number;
-  /**
-   * The state as the source reports it: `reserved`, `extended`, `unreserved` (about to be lost) or `lost`.
-   */
+  /** The source's own state: `reserved`, `extended`, `unreserved` (about to be lost) or `lost`. */
   readonly state: string;
   /** Seconds since it was last read. Null if it is being read now, or if the source does not report this. */
   readonly unreadSeconds: number | null;
@@ -226,28 +199,17 @@ export type SilverColumn = {
    * (seconds since 1970) or `epoch_ms`.
    */
   readonly format?: string;
-  /**
-   * Time zone for `timestamptz` text without an offset, and for converting an epoch to a local date or time.
-   * Default UTC.
-   */
+  /** Time zone of `timestamptz` text without an offset, and of dates derived from epochs. Default UTC. */
   readonly zone?: string;
   /** Decimal mark. With `,`, numbers are written 1.234,56. Default `.`. */
   readonly decimal?: '.' | ',';
-  /**
-   * Whether 05/03/2026 has the day or the month first, for the leniency `writtenDates`. If unset, such dates
-   * are invalid.
-   */
+  /** Day or month first in 05/03/2026, for the leniency `writtenDates`. If unset, such dates are invalid. */
   readonly dateOrder?: 'dmy' | 'mdy';
   /** The leniencies of this column, in place of those that `rules` gives it. */
   readonly accept?: readonly Leniency[];
-  /**
-   * If true, a row without this value violates the contract. Key columns are always required. Default false.
-   */
+  /** Whether a missing value violates the contract. Always true for key columns. Default false. */
   readonly required?: boolean;
-  /**
-   * Expected JSON type of the value; any other violates the contract. Default: any type that can be
-   * converted.
-   */
+  /** Expected JSON type; any other violates the contract. Default: any convertible type. */
   readonly json?: 'string' | 'number' | 'boolean';
   readonly doc?: string;
 };
@@ -256,8 +218,7 @@ export type SilverColumn = {
  * How data that violates the contract is handled.
  *
  * - `evolve`: it is accepted. A new field becomes a text column. A value of the wrong type goes to a
- *   companion text column
- * (`valor__texto`), and the typed column is null.
+ *   companion text column (`valor__texto`), and the typed column is null.
  * - `freeze`: the run stops; nothing of the window is committed to silver.
  * - `quarantine_row`: the row is quarantined.
  * - `quarantine_value`: the value is quarantined and the row is kept without it, unless the column is
@@ -270,20 +231,14 @@ export type Contract = {
   readonly table?: 'evolve' | 'freeze';
   /** Handling of fields that no column reads. Default evolve. */
   readonly columns?: ContractMode;
-  /**
-   * Handling of values of the wrong type, missing required values, and records that fail `schema`. Default
-   * quarantine_row.
-   */
+  /** Handling of wrong types, missing required values and `schema` failures. Default quarantine_row. */
   readonly types?: ContractMode;
 };
 
 /** A JSON Schema or zod type that each raw record must satisfy. */
 export type RecordSchema = z.ZodType | { readonly [keyword: string]: unknown };
 
-/**
- * Bookkeeping columns of silver and its history. Neither an API field nor a declared column can use these
- * names.
- */
+/** Bookkeeping columns of silver and its history. No API field or declared column can use these names. */
 export const reservedColumns: readonly string[] = [
   'valido_desde',
   'valido_ate',
@@ -327,10 +282,7 @@ export type Silver = {
   readonly partition?: { readonly column: string; readonly by: 'day' | 'month' | 'year' | 'identity' };
   /** Max rows that one run may quarantine before it fails. Default: 5 % of its rows. */
   readonly budget?: { readonly rows: number } | { readonly share: number };
-  /**
-   * Returns the minimum number of records for a range, so that an unexpectedly empty response fails. Default
-   * 0.
-   */
+  /** Returns the min number of records for a range; a response with fewer fails. Default 0. */
   readonly expects?: (range: { readonly from: Date; readonly to: Date; readonly slice: Slice }) => number;
 };
 
@@ -358,10 +310,7 @@ export type Gold = {
   readonly readers?: Readers;
   /** Personal columns besides those that it inherits from the tables that it reads. */
   readonly personal?: Personal;
-  /**
-   * The reason why the table does not inherit the masks and row filters of its inputs. It is written to the
-   * audit trail.
-   */
+  /** Why the table does not inherit its inputs' masks and row filters. Recorded in the audit trail. */
   readonly declassify?: string;
 };
 
@@ -393,19 +342,14 @@ export type TableFreshness = {
   /** The date or timestamp column that gives a row's age. A date counts from the end of the day. */
   readonly column: string;
   readonly hours: number;
-  /**
-   * A column that splits the table into groups whose ages are checked separately, such as a series or a
-   * state.
-   */
+  /** A column that groups the rows, such as a series or a state. Each group has its own age. */
   readonly by?: string;
   /** Overrides `hours` for some groups, keyed by their value as text. A listed group must exist. */
   readonly except?: Readonly<Record<string, number>>;
 };
 
 export type PipelineDeclaration = {
-  /**
-   * The pipeline's name, which also names its tables: `bcb_sgs` gives `bronze.bcb_sgs` and `silver.bcb_sgs`.
-   */
+  /** Names the pipeline and its tables: `bcb_sgs` gives `bronze.bcb_sgs` and `silver.bcb_sgs`. */
   readonly name: string;
   readonly about: string;
   readonly source: Source;
@@ -425,10 +369,7 @@ export type PipelineDeclaration = {
   readonly silver: Silver;
   readonly gold?: readonly Gold[];
   readonly checks?: readonly Check[];
-  /**
-   * Silver is stale if its newest completed window ended more than `hours` ago. `tables` sets targets for the
-   * age of rows.
-   */
+  /** Max hours since the newest completed window ended. `tables` sets targets for the age of rows. */
   readonly freshness?: { readonly hours: number; readonly tables?: readonly TableFreshness[] };
   /** Cost of one API call, in the provider's currency, shown by `plan`. Default 0. */
   readonly costPerCall?: number;

@@ -45,7 +45,7 @@ const requestFaults = (
   return [...templates, ...paths, ...placeholders];
 };
 
-/** What is inconsistent in the requests of an HTTP source. */
+/** Returns the inconsistencies in the requests of an HTTP source. */
 export const httpFaults = (source: HttpSource, declaration: PipelineDeclaration): string[] => {
   const { parent, incremental } = source;
   const faults = [

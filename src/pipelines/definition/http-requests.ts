@@ -1,4 +1,4 @@
-/** What a response says about the end of its list. Paths such as `meta.total`. */
+/** Paths of the response fields that indicate the end of the list, such as `meta.total`. */
 type ListEnd = {
   /** The number of records in the whole list. A list that ends with fewer fails. */
   readonly total?: string;

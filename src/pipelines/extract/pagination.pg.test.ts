@@ -48,7 +48,7 @@ const ids = (count: number) => Array.from({ length: count }, (_, at) => ({ id: a
 const at = (url: string): number => Number(new URL(url).searchParams.get('at'));
 const failure = (text: string) => ({ state: 'failed', error: expect.stringContaining(text) });
 
-describe('a server that gives 100 records a page, whatever is asked for', () => {
+describe('a server that caps pages at 100 records', () => {
   const pages = { path: '/?at={page}', pagination: { kind: 'page', size: 200 } } as const;
   const page = (n: number) => ids(250).slice((n - 1) * 100, n * 100);
 

@@ -6,7 +6,7 @@ import type { Pagination } from '../definition/declaration.ts';
 import { textOf } from '../extract/records.ts';
 import { isObject, type SampleColumn, sampleColumns, sampleKey } from './columns.ts';
 
-/** What a saved response suggests. `records` is undefined if the response itself is the list or the record. */
+/** Settings inferred from a saved response. `records` is undefined if the root is the list or record. */
 export type Proposal = {
   readonly records: string | undefined;
   readonly count: number;

@@ -196,9 +196,7 @@ const merge = async (
   });
 };
 
-/**
- * The merged, uncommitted silver, with the results of the row-level checks and then the table-level checks.
- */
+/** The merged, uncommitted silver, with the results of the row-level and table-level checks. */
 export type Proposal = {
   readonly merged: MergedSilver;
   readonly checks: readonly QualityReport[];
@@ -275,10 +273,7 @@ const stageReports = async (
   return staged;
 };
 
-/**
- * Enforces the blocking checks. On failure it commits only the check results and all failing rows, then
- * rethrows.
- */
+/** Enforces the blocking checks. On failure, it commits only the results and failing rows, and throws. */
 const requireGood = async (
   deps: PipelineDeps,
   { pipeline, run }: MergeSilverRequest,
@@ -362,10 +357,7 @@ const budgetNotices = async (
   );
 };
 
-/**
- * Stages a full snapshot's inserts, updates and deletes for the changes table. A rebuild stages none, since
- * they were recorded when first seen.
- */
+/** Stages a full snapshot's row changes. A rebuild stages none, since they are already recorded. */
 const stageSnapshotChanges = async (
   tools: SilverDeps,
   pipeline: Pipeline,

@@ -10,7 +10,7 @@ import type { IndexedCapture } from '../../extract/capture-sets.ts';
 import { type Fields, fieldPaths, type OtherField } from './fields.ts';
 import { maxNewColumns, openNames, variantColumn } from './new-columns.ts';
 
-/** What a record is: a row, the deletion of its key, the deletion of all keys (see absences.ts), or quarantined. */
+/** A record's outcome: a row, a deletion of its key or of all keys (see absences.ts), or quarantined. */
 export type Outcome = 'row' | 'delete' | 'truncate' | 'rejected';
 
 /** A row of `faults`. `scope` is stored in the quarantine: `linha` rejects the row, `valor` only the value. */
@@ -22,7 +22,7 @@ export type Fault = {
   readonly scope: 'linha' | 'valor';
 };
 
-/** What a batch showed beyond single records. */
+/** Findings about a batch as a whole, as opposed to single records. */
 export type ReadingSummary = {
   /** The text columns after the declared ones, in the order of their first appearance. A variant has no field. */
   readonly extras: readonly { readonly column: string; readonly field?: string }[];

@@ -62,7 +62,7 @@ export const versionsSql = ({ columns, key, seen, current, absences, provenance 
     WHERE _mark <> '' AND (NOT _stored OR valido_ate IS NOT NULL)`;
 };
 
-/** What a run reports, as conditions on its versions. */
+/** The counts that a run reports, as SQL conditions on its versions. */
 export const countConditions = {
   added: 'NOT _stored',
   restated: 'valido_ate IS NOT NULL AND NOT _removed',
