@@ -50,7 +50,7 @@ INSERT INTO dbo.Conta VALUES (1, 922337203685477.5807, '2026-12-17 10:00:00.500 
     'U,2,\\N,2026-01-01 00:00:00.0000000,\\N',
     'D,5,Gone,2026-01-01 00:00:00.0000000,\\N',
   );
-  // A row that DMS has cut: limited LOB size.
+  // A value that DMS truncated because of its LOB size limit.
   await writeCsv(
     'dbo/Pessoa/20261224-1135010000.csv',
     `Op,${names}`,

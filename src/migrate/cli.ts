@@ -53,7 +53,7 @@ const withDesign = (command: Command): Command =>
     .option('--time-zone <name>', "IANA time zone of the source's clock (default: its current UTC offset)")
     .option(...jsonOption);
 
-// The work of a command is loaded only when it is called.
+// Each command's implementation is imported only when the command runs.
 const addPlanning = (migrate: Command, context: CliContext): void => {
   const commands = () => import('./commands/plan.ts');
   withDesign(migrate.command('assess'))
@@ -76,7 +76,7 @@ const addPlanning = (migrate: Command, context: CliContext): void => {
     );
 };
 
-/** Commands that work with both sides. */
+/** Adds the plan argument and the options shared by commands that use both the source and the target. */
 const withAddresses = (command: Command): Command =>
   command
     .argument('<plan>', 'plan folder')

@@ -7,7 +7,7 @@ import { listMigrations, migrationSchema, migrationsSchema, readMigration } from
 
 const operation = operationsOf('migrations');
 
-/** What is moving from other databases, and what was proven of it. */
+/** HTTP routes to list database migrations and to get one with its certificate. */
 export const migrationRoutes =
   ({ db }: { db: Db }): Routes =>
   (app) => {

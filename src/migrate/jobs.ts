@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { type RunKind, type RunWorkDeps, runQueue, workOnRuns } from '../platform/jobs/run-kinds.ts';
 
-/** The plan's name and its folder; the addresses of both sides are settings of whoever runs it. */
+/**
+ * Input of a migration run: the plan's name and folder. The source and target addresses come from the
+ * settings of the process that runs it.
+ */
 const migrateInput = z.strictObject({ name: z.string(), plan: z.string() });
 
 export const migrateRun: RunKind<z.output<typeof migrateInput>> = {
@@ -15,5 +18,5 @@ export const migrateRun: RunKind<z.output<typeof migrateInput>> = {
 
 export const migrateQueues = [runQueue(migrateRun)];
 
-/** Tries migrations again, until the job system is closed. */
+/** Starts the worker that retries migration runs, until the job system is closed. */
 export const workOnMigrations = (deps: RunWorkDeps): Promise<void> => workOnRuns(deps, migrateRun);

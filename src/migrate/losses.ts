@@ -3,9 +3,9 @@ import type { Plan } from './plan/plan-file.ts';
 import { targetType } from './plan/types.ts';
 
 type CountedLoss = {
-  /** `cut:dbo.Cota.VendidaEm`, as `assess` names it. */
+  /** The finding id as `assess` reports it, such as `cut:dbo.Cota.VendidaEm`. */
   readonly finding: string;
-  /** Null: every value, in a type without an equal. */
+  /** Number of affected values; null if all are affected because PostgreSQL has no equivalent type. */
   readonly values: number | null;
   readonly acceptedBy: string | null;
   readonly reason: string | null;
@@ -14,7 +14,7 @@ type CountedLoss = {
 const isConverted = ({ read, type }: Plan['tables'][number]['columns'][number]): boolean =>
   read !== undefined && targetType(type) === undefined;
 
-/** Everything that a plan's tables lose on the way, with who accepted it. */
+/** Lists every data loss in a plan's tables, with the name of the person who accepted it. */
 export const countLosses = (
   { tables, accepted }: Plan,
   lossesOf: (table: string) => LossesByColumn,
@@ -24,7 +24,7 @@ export const countLosses = (
     for (const column of columns)
       if (isConverted(column)) counted.set(`converted:${source}.${column.source}`, null);
     const losses = lossesOf(source);
-    // An instant and its offset are two columns of one.
+    // A source column can map to two target columns (a timestamp and its offset), so it is counted once.
     for (const column of new Set(columns.map((each) => each.source)))
       for (const kind of ['cut', 'unstorable'] as const) {
         const values = losses[column]?.[kind] ?? 0;

@@ -8,11 +8,11 @@ import type { Plan } from './plan/plan-file.ts';
 import type { Certificate } from './proof/certificate.ts';
 import { openSqlServer } from './sqlserver/connection.ts';
 
-// A real server that speaks T-SQL: SQL Server, or Babelfish for PostgreSQL. LASTRO_TEST_TDS names it and a login that may
-// make databases: sqlserver://sa:secret@127.0.0.1:1433/master?encrypt=false
+// Tests against a real T-SQL server: SQL Server, or Babelfish for PostgreSQL. LASTRO_TEST_TDS holds its
+// address, with a login that can create databases: sqlserver://sa:secret@127.0.0.1:1433/master?encrypt=false
 const address = process.env.LASTRO_TEST_TDS;
 
-/** Paths of scripts that make bases, such as Chinook and Northwind, with commas between them. */
+/** Comma-separated paths of scripts that create sample databases, such as Chinook and Northwind. */
 const scripts = process.env.LASTRO_TEST_TSQL?.split(',') ?? [];
 
 const batches = [
@@ -34,7 +34,7 @@ const batches = [
   'CREATE VIEW dbo.vCota AS SELECT g.Codigo AS Grupo, c.Credito, ISNULL(g.[Order], 0) AS Ordem FROM Cota c JOIN Grupo g ON g.Codigo = c.Grupo WHERE c.Ativa = 1',
 ];
 
-/** The batches of a script, but for those that make a database or go to it. */
+/** Splits a script into batches, omitting those that create, alter, drop or select a database. */
 const batchesOf = (script: string): string[] =>
   script
     .replace(/^\ufeff/, '')
@@ -56,7 +56,7 @@ const runOn = async (database: string, sql: AsyncIterable<string> | Iterable<str
   return url.href;
 };
 
-/** Changes the plan that was drafted, as people do. */
+/** Edits the generated plan.json, as a reviewer would. */
 const review = async (fixture: MigrationFixture, change: (plan: Plan) => void): Promise<void> => {
   const path = join(fixture.plan, 'plan.json');
   const plan = JSON.parse(await readFile(path, 'utf8')) as Plan;
@@ -75,7 +75,7 @@ describe.skipIf(!address)(
       return fixture;
     };
 
-    /** Moves all, and accepts what is lost. */
+    /** Migrates and validates the whole database, accepting all losses. */
     const move = async (
       opened: MigrationFixture,
       change: (plan: Plan) => void = () => {},
@@ -135,7 +135,7 @@ describe.skipIf(!address)(
 
     it.each(scripts)('has the base that %s makes', async (path) => {
       const opened = await openBase(batchesOf(await readFile(path, 'utf8')));
-      // Drafts of views are for a person to finish.
+      // Views are skipped, since their drafts may need manual work.
       const { tables } = await move(opened, (plan) => {
         plan.views = [];
       });

@@ -9,7 +9,8 @@ import type { Certificate } from './proof/certificate.ts';
 import { readModel } from './sqlserver/catalogue.ts';
 import { openSqlServer } from './sqlserver/connection.ts';
 
-// What other tools were reported to lose on this way, with the right value of each.
+// Values that other tools were reported to corrupt when migrating from SQL Server, each with its expected
+// result.
 
 type Case = {
   readonly type: string;
@@ -19,7 +20,7 @@ type Case = {
 
 const sizes = "repeat('ção ', 25000)";
 
-/** By column. Values are T-SQL; what is right is PostgreSQL's text. */
+/** Cases by column name. `values` are T-SQL, and `right` is the expected PostgreSQL text. */
 const cases: Readonly<Record<string, Case>> = {
   Preco: { type: 'money', values: ['7082761.6900', '451237.8900'], right: ['7082761.6900', '451237.8900'] },
   Extremo: {
@@ -100,7 +101,7 @@ const cases: Readonly<Record<string, Case>> = {
   Cancelado: { type: 'bit NOT NULL', values: ['0', '1'], right: ['false', 'true'] },
   Byte: { type: 'tinyint', values: ['255', '0'], right: ['255', '0'] },
   Apelido: { type: 'Nome', values: [`N'Zoë'`, 'NULL'], right: ['Zoë', null] },
-  // The blanks at its end are there, and go where it is read as text.
+  // The trailing blanks are stored, but dropped when the value is cast to text.
   Fixo: { type: 'char(10)', values: [`'ab'`, `'a  b'`], right: ['ab', 'a  b'] },
   Documento: { type: 'xml', values: [`'<a b="1">ção</a>'`, 'NULL'], right: ['<a b="1">ção</a>', null] },
   Memo: {
@@ -110,7 +111,7 @@ const cases: Readonly<Record<string, Case>> = {
   },
 };
 
-/** The stand-in keeps its rows in PostgreSQL, which can't have U+0000: this one stands for it. */
+/** Placeholder for U+0000, which the stand-in cannot store because it keeps its rows in PostgreSQL. */
 const nul = '\ue000';
 
 let fixture: Awaited<ReturnType<typeof openMigrationFixture>>;

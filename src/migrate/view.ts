@@ -155,7 +155,7 @@ export const listMigrations = async (db: Db): Promise<MigrationSummary[]> => {
 
 const stages = ['copy', 'transform', 'proof', 'freeze'] as const;
 
-/** One migration with its proof; undefined where there is none of the name. */
+/** Reads one migration with its latest certificate. Returns undefined if there is none of this name. */
 export const readMigration = async (db: Db, name: string): Promise<MigrationView | undefined> => {
   const { rows } = await db.query<
     Row & { plan: Plan; times: Partial<Record<string, { from?: string; to?: string }>> }
@@ -169,7 +169,7 @@ export const readMigration = async (db: Db, name: string): Promise<MigrationView
   );
   const jws = certificates[0]?.certificate;
   const certificate = jws === undefined ? undefined : certificateIn(jws);
-  // Any later copy, or a failed validation, makes the last certificate a statement about the past.
+  // After a later copy or a failed validation, the last certificate no longer describes the current state.
   const current = row.state === 'proven' || row.state === 'switched' ? certificate : undefined;
   const staged = (source: string) =>
     addLosses(...(journal.get(source)?.ranges ?? []).map((range) => range.losses));

@@ -4,7 +4,10 @@ import type { Verdict } from './contract.ts';
 import { decide } from './engine/engine.ts';
 import { parseInput } from './input/parse.ts';
 
-/** A clause of a real text, its form in version 2, and its right verdict or where the form is refused. */
+/**
+ * A clause from a real document, its version 2 case, and either the expected verdict or the pointer at which
+ * the case is rejected.
+ */
 type Clause = {
   id: string;
   clause: string;

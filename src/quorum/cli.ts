@@ -8,7 +8,7 @@ import { addNewCommand } from './commands/new.ts';
 import { addReplayCommand } from './commands/replay.ts';
 import { addVerifyCommand } from './commands/verify.ts';
 
-/** `lastro quorum …`; each subcommand lives in a file of its own. */
+/** Registers `lastro quorum …`. Each subcommand is in its own file. */
 export const register: RegisterCommands = (program, context) => {
   const quorum = program
     .command('quorum')

@@ -3,8 +3,9 @@ import { isDocumentNumber } from './input/document-number.ts';
 import { compareInstants, parseInstant } from './input/instant.ts';
 
 /**
- * The quorum contract (`docs/quorum-contract.md`), once for all: its schemas check inputs (`input/shape.ts`), describe the API,
- * and give the types. Money is integer cents of BRL. An error says what was expected; what was found is added to it.
+ * The single definition of the quorum contract (`docs/quorum-contract.md`). Its schemas validate inputs
+ * (`input/shape.ts`), describe the API and provide the types. Money is integer cents of BRL. An error message
+ * states what was expected; the value found is appended later.
  */
 
 export const anyId = z.string().describe('Opaque id; never a CPF or a CNPJ.');
@@ -12,19 +13,19 @@ const id = anyId.refine((text) => !isDocumentNumber(text), 'an opaque id');
 const anInstant = 'an RFC 3339 instant like 2026-11-22T12:00:00-03:00';
 const instantText = z.string(anInstant).meta({ format: 'date-time' });
 const instant = instantText.refine((text) => parseInstant(text) !== undefined, anInstant);
-// What is no amount has no order either: bands are not compared with it.
+// `abort` skips the later checks, so that band bounds are not compared if one is not a valid amount.
 export const cents = z.int({ abort: true }).min(0, { abort: true }).describe('Cents of BRL.');
 const names = z.array(z.string()).optional();
 
-/** `[from, to)`; null or absent is open. */
+/** The validity interval `[from, to)`. A null or absent bound is open. */
 const validity = { from: instant.nullable().optional(), to: instant.nullable().optional() };
 
 /** A reservation exists only for acts that match; an absent or empty list matches any act. */
 const scope = { powers: names, channels: names, products: names };
 
 /**
- * What one member of an object says of another. It is checked whatever else is wrong with the object, because all
- * violations are told at once: the check gets members of any type.
+ * Options for a cross-field check. It runs even if the object has other errors, because all violations are
+ * reported at once, so it must accept fields of any type.
  */
 const expected = (error: string, ...path: string[]) => ({
   error,
@@ -44,8 +45,9 @@ const afterFrom = expected('an instant after "from"', 'to');
 const isEmpty = (list: unknown): boolean => !Array.isArray(list) || list.length === 0;
 
 /**
- * Pairs of people. There can be hundreds of thousands, and a result of a schema for each would be most of a decision's memory.
- * They are described as lists, not as tuples, which not every reader of OpenAPI 3.1 knows.
+ * Pairs of people, checked by hand: there can be hundreds of thousands, and a schema result for each would
+ * take most of a decision's memory. They are described as lists, because not every OpenAPI 3.1 consumer
+ * supports tuples.
  */
 const pairs = z
   .array(z.custom<[string, string]>())
@@ -71,7 +73,7 @@ const pairs = z
   });
 
 const newInputSchema = (version: 1 | 2) => {
-  /** A member that only version 2 has. */
+  /** Declares a field that exists only in version 2. */
   const second = <S extends z.ZodType>(schema: S, description = 'Version 2 only.') => {
     const member = schema.optional().describe(description);
     return version === 2 ? member : (z.undefined('no such member').optional() as unknown as typeof member);
@@ -93,7 +95,7 @@ const newInputSchema = (version: 1 | 2) => {
       mandatory: z.array(id).optional(),
       notTogether: pairs.optional(),
       excludesRequester: z.boolean().optional(),
-      /** Mandatory people may also fill what `requires` asks for, as they always may in version 1. */
+      /** Whether mandatory people also count towards `requires`, as they always do in version 1. */
       mandatoryCounts: second(z.boolean()),
       /** Facts that must hold. */
       needs: facts,
@@ -113,7 +115,7 @@ const newInputSchema = (version: 1 | 2) => {
           .strictObject({
             kind: z.literal('period_limit'),
             maxCents: cents,
-            /** What acts of the period have used already; null: not known. */
+            /** The amount already used in the period, in cents; null if unknown. */
             usedCents: cents.nullable(),
             period: z.enum(['day', 'week', 'month', 'quarter', 'half_year', 'year']),
             ...scope,
@@ -132,15 +134,18 @@ const newInputSchema = (version: 1 | 2) => {
     .strictObject({
       person: id,
       ...validity,
-      /** What follows the term, until `to`: it holds on by law, or may have been renewed and nobody knows. */
+      /**
+       * The status after the term ends, until `to`: `in_force` if it continues by law, `unconfirmed` if it
+       * may have been renewed.
+       */
       extension: second(
         z.strictObject({ status: z.enum(['in_force', 'unconfirmed']), to: instant.nullable().optional() }),
       ),
       /** The grant that this one depends on. */
       source: second(z.strictObject({ group: id, person: id })),
-      /** Shares or quotas. */
+      /** The member's voting weight, in shares or quotas. */
       weight: second(z.int().min(0).max(1_000_000_000_000)),
-      /** Limits of this instrument alone. */
+      /** Reservations that apply only to this membership. */
       reservations: second(z.array(reservation)),
     })
     .refine(isOrdered, afterFrom)
@@ -162,7 +167,7 @@ const newInputSchema = (version: 1 | 2) => {
       /** In version 2 `"*"` is every power but those of `exceptPowers`. */
       power: z.string(),
       exceptPowers: second(z.array(z.string())),
-      /** The company whose representation the rule governs; absent, it is the party's own. */
+      /** The company whose representation the rule governs. Default: the party itself. */
       for: second(id),
       /** Facts that lift a prohibition. */
       unless: facts,
@@ -171,7 +176,7 @@ const newInputSchema = (version: 1 | 2) => {
       channels: names,
       products: names,
       ...validity,
-      /** `[minCents, maxCents)`; null is open. */
+      /** The amount range `[minCents, maxCents)`. A null bound is open. */
       band: z
         .strictObject({ minCents: cents.nullable().optional(), maxCents: cents.nullable().optional() })
         .refine(({ minCents, maxCents }) => minCents == null || maxCents == null || minCents < maxCents, {
@@ -202,7 +207,7 @@ const newInputSchema = (version: 1 | 2) => {
       .strictObject({
         power: z.string(),
         amountCents: cents.nullable(),
-        /** The act has a value that nobody can state yet. */
+        /** Whether the act has an amount that is not yet known. */
         openAmount: second(z.boolean()),
         channel: z.string(),
         product: z.string().optional(),
@@ -212,7 +217,7 @@ const newInputSchema = (version: 1 | 2) => {
         expected('null with openAmount', 'amountCents'),
       ),
     context: z.record(z.string(), z.unknown()).optional(),
-    /** What documents say of the act; null: nothing is on record yet. */
+    /** Facts about the act that documents establish. `holds` is null if nothing is on record yet. */
     facts: second(
       z
         .array(
@@ -236,7 +241,7 @@ const newInputSchema = (version: 1 | 2) => {
       .array(
         z.strictObject({
           id,
-          /** null: the registry did not answer. */
+          /** The person's operator record; null if the registry did not respond. */
           operator: z.strictObject({ active: z.boolean(), accountAccess: z.boolean() }).nullable().optional(),
           reservations,
           /** A company that may represent the party, by rules of its own. */
@@ -248,7 +253,7 @@ const newInputSchema = (version: 1 | 2) => {
   });
 };
 
-/** Inputs of version 1, which know no member of version 2. */
+/** Schema of version 1 inputs, which rejects the fields of version 2. */
 export const version1InputSchema = newInputSchema(1);
 export const quorumInputSchema = newInputSchema(2).meta({ title: 'QuorumInput' });
 
@@ -261,12 +266,12 @@ const byReservation = z
   })
   .meta({ title: 'ReservationReason' });
 const operatorReason = z.enum(['operator_inactive', 'no_account_access', 'operator_unknown']);
-/** What a company's own rules say. */
+/** Reasons that come from a representing company's own rules. */
 const companyReason = z.enum(['company_no_quorum', 'company_undetermined']);
 const personReason = z
   .union([byReservation, z.object({ code: operatorReason }), z.object({ code: companyReason })])
   .meta({ title: 'PersonReason' });
-/** Why a membership does not count, or not in full. */
+/** Reasons why a membership does not count, or does not count fully. */
 const termReason = z.enum(['ended', 'not_begun', 'extended', 'unconfirmed', 'source']);
 const inVersion2 = <S extends z.ZodType>(schema: S) => schema.optional().describe('Version 2 only.');
 
@@ -311,7 +316,7 @@ export const quorumOutputSchema = z
         missing: z.array(z.object({ group: anyId, have: z.int(), need: z.int() })),
         causes: z.array(
           z.enum([
-            // The first two: version 2.
+            // The first two causes occur only in version 2.
             'fact_missing',
             'fact_refused',
             'mandatory_unavailable',
@@ -331,7 +336,7 @@ export const quorumOutputSchema = z
               person: anyId,
               action: z.literal('lift_reservation'),
               reservation: z.int(),
-              /** With a group it is a reservation of that instrument. */
+              /** If set, the reservation belongs to the person's membership in this group. */
               group: inVersion2(anyId),
             }),
             z.object({
@@ -345,7 +350,7 @@ export const quorumOutputSchema = z
             }),
           ]),
         ),
-        /** Those that documents must show besides. */
+        /** Facts that must be documented in addition to the repairs. */
         facts: inVersion2(people),
         coalition: people,
       }),

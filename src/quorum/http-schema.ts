@@ -2,11 +2,11 @@ import { z } from 'zod';
 import { anyId, cents, quorumInputSchema, quorumOutputSchema } from './contract.ts';
 import { templates } from './templates/catalogue.ts';
 
-/** What the routes of quorum take and answer, as the OpenAPI document shows it. */
+/** Person ids for the OpenAPI examples of the quorum routes. */
 
 const signers = ['pes_52bad18f74ad84fcefad', 'pes_ade402a1d7dc9cd7f61d'];
 
-/** A decision as the OpenAPI document shows it. */
+/** Example decision for the OpenAPI document. */
 export const decisionExample = {
   verdict: 'quorum' as const,
   reasons: [],
@@ -24,7 +24,7 @@ export const decisionExample = {
   engineVersion: '1',
 };
 
-/** A case as the OpenAPI document shows it. */
+/** Example case for the OpenAPI document. */
 export const inputExample = {
   at: '2026-11-22T12:00:00-03:00',
   act: { power: 'sign_credit_contract', amountCents: 12_500_000, channel: 'bankline' },
@@ -62,7 +62,10 @@ export const decisionResponseSchema = z
   ])
   .meta({ examples: [decisionExample] });
 
-/** The most people or powers in one parameter, so that who could sign is found within milliseconds. */
+/**
+ * Maximum number of people or powers in one template parameter, so that the possible signers are computed
+ * within milliseconds.
+ */
 const maxNames = 100;
 
 const templateId = z.enum(Object.keys(templates)).meta({ title: 'QuorumTemplateId' });

@@ -40,7 +40,7 @@ beforeAll(async () => {
   app = await openHttp({
     log: silentLog(),
     metrics: openMetrics('test'),
-    // Tokens are another part's concern: here a token is the list of its scopes.
+    // Authentication is tested elsewhere, so here a token is simply the list of its scopes.
     authenticate: async (authorization) => ({
       clientId: 'test',
       subject: 'test',
@@ -168,7 +168,7 @@ describe('POST /v1/quorum/decisions', () => {
       await sleep(5);
     }
     expect((await decision).statusCode).toBe(200);
-    // In this thread the decision would be one turn of the event loop, with one answer before it at most.
+    // On the main thread the decision would block the event loop, allowing at most one response before it.
     expect(answers).toBeGreaterThan(5);
   });
 

@@ -19,14 +19,17 @@ import type { Decisions } from './threads/decision-threads.ts';
 const operation = operationsOf('quorum');
 
 export type QuorumRoutesDeps = {
-  /** The public keys to publish. Asked at every request, so that a rotation needs no restart. */
+  /** Returns the public keys to publish. Called on every request, so that a rotation needs no restart. */
   jwks: () => Promise<PublicJwks>;
   decisions: Pick<Decisions, 'answer' | 'decide' | 'present'>;
 };
 
 const bodyLimit = 16 * 1_048_576;
 
-/** `GET /v1/quorum/templates` and `POST /v1/quorum/rules`: the usual clauses, and rules made from one. */
+/**
+ * `GET /v1/quorum/templates` and `POST /v1/quorum/rules`: list the clause templates, and generate rules from
+ * one.
+ */
 const templateRoutes: Routes = async (app) => {
   app.get(
     '/v1/quorum/templates',
@@ -61,14 +64,14 @@ const templateRoutes: Routes = async (app) => {
   );
 };
 
-/** The routes of decisions, of clauses, and `GET /.well-known/jwks.json`. */
+/** HTTP routes for decisions, presentations, rule templates and `GET /.well-known/jwks.json`. */
 export const quorumRoutes =
   ({ jwks, decisions }: QuorumRoutesDeps): Routes =>
   async (app) => {
     await templateRoutes(app);
     await presentationRoute(decisions)(app);
     await app.register(async (scope) => {
-      // Read in the thread that decides.
+      // The body stays a raw buffer, and is parsed in the worker thread that decides it.
       scope.removeAllContentTypeParsers();
       scope.addContentTypeParser(
         'application/json',

@@ -1,5 +1,5 @@
-// The front door: what the rest of the product may use of quorum. The command line and the engine's own files
-// import each other directly, so that `lastro quorum decide` loads nothing that a decision does not need.
+// The public interface of the quorum module. The command line and the engine's own files import each other
+// directly, to avoid loading everything that is exported here.
 export { type Certificate, signCertificate, verifyCertificate } from './certificate/certificate.ts';
 export { type Manifest, manifestFile, signManifest } from './certificate/manifest.ts';
 export { quorumInputSchema, quorumOutputSchema } from './contract.ts';

@@ -2,7 +2,8 @@ import type { Alternative, Membership, QuorumInput, Reservation, Rule } from '..
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
 import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
 
-// One quorum case, rewritten for each way into an order. People are named by their id in the case.
+// Converts a quorum case to each format in which an order can get its signing rules. People are named by
+// their id in the case.
 
 /** Moves the dates of a case by whole days, so that its `at` is today. */
 export const asOfToday = (input: QuorumInput): QuorumInput => {

@@ -28,9 +28,9 @@ import {
 } from './brute-force.ts';
 
 /**
- * `docs/quorum-contract.md` written down once more and as plainly as possible: every question is answered by trying
- * all subsets of the people and every way to fill the places. It shares nothing with the engine but the contract's
- * types. Good for up to about six people, and for instants in whole milliseconds.
+ * A brute-force reference implementation of `docs/quorum-contract.md`, version 2. It tries all subsets of the
+ * people and every way to fill the requirements, and shares only the contract's types with the engine.
+ * Suitable for up to about six people, and for instants in whole milliseconds.
  */
 export const decideByBruteForce2 = (input: QuorumInput): QuorumOutput => {
   const world: World = { input, at: Date.parse(input.at), done: new Set() };
@@ -98,10 +98,10 @@ export const decideByBruteForce2 = (input: QuorumInput): QuorumOutput => {
   };
 };
 
-/** `done`: the repairs that count as done, as JSON. */
+/** A case at an instant. `done` holds the repairs that count as applied, as JSON. */
 type World = { input: QuorumInput; at: number; done: ReadonlySet<string> };
 
-/** Answers of one world, which are asked for again and again while sets are tried. */
+/** Memoises a function per world, since the same results are needed repeatedly while subsets are tried. */
 const remembering = <T>(work: (world: World, key: readonly string[]) => T) => {
   const known = new WeakMap<World, Map<string, T>>();
   return (world: World, ...key: string[]): T => {
@@ -161,7 +161,7 @@ const effect = ({ input, at }: World, one: Reservation): PersonStatus => {
   }
 };
 
-/** What still holds somebody back, by index. */
+/** Returns the reservations that still restrict a person, each with its index. */
 const heldBy = (
   world: World,
   reservations: readonly Reservation[] | undefined,
@@ -227,7 +227,7 @@ const membershipsOf = (world: World): NonNullable<QuorumOutput['memberships']> =
 const isCompany = ({ input }: World, id: string): boolean =>
   input.people.some((one) => one.id === id && one.company === true);
 
-/** By the person's own reservations and operator; a company's rules are not looked at. */
+/** Returns a person's status from their own reservations and operator record, ignoring a company's rules. */
 const personal = remembering((world, [id = '']): { status: PersonStatus; reasons: PersonReason[] } => {
   const person = world.input.people.find((one) => one.id === id);
   const held = heldBy(world, person?.reservations, (reservation) => ({
@@ -322,10 +322,13 @@ const weightOf = ({ input, at }: World, group: string, person: string): number =
   return (all.find((one) => isWithin(one, at)) ?? ended[0])?.weight ?? 0;
 };
 
-/** Something to fill: `need` out of the members, by what each adds. */
+/** A requirement: `need` must be reached by the weights of the chosen members. */
 type Place = { members: { id: string; weight: number }[]; need: number };
 
-/** The places of an alternative in a reading, with only those who may fill them; undefined when a fact is missing. */
+/**
+ * Returns an alternative's requirements under a reading, with only usable members, or undefined if a needed
+ * fact does not hold.
+ */
 const placesOf = (world: World, alternative: Alternative, reading: Reading): Place[] | undefined => {
   const { needs = [], mandatory = [], requires = [], mandatoryCounts } = alternative;
   if (!needs.every((fact) => holds(world, fact, reading) === true)) return undefined;
@@ -341,7 +344,7 @@ const placesOf = (world: World, alternative: Alternative, reading: Reading): Pla
   return [...(mandatoryCounts ? [] : own), ...asked];
 };
 
-/** Whether the set satisfies an alternative: every way to fill the places one after the other. */
+/** Whether the set satisfies an alternative, by trying every way to fill its requirements in order. */
 const satisfies = (world: World, set: readonly string[], top: Alternative, reading: Reading): boolean => {
   const isFair = (used: readonly Alternative[]): boolean =>
     used.every(
@@ -361,7 +364,7 @@ const satisfies = (world: World, set: readonly string[], top: Alternative, readi
     if (place.need <= 0) return fill(rest, free, signing, used);
     return place.members.some(({ id, weight }, index) => {
       if (weight === 0) return false;
-      // Those before have been tried; what is left of this place goes on with those after.
+      // Earlier members have already been tried, so the rest of this requirement uses only later ones.
       const left = { members: place.members.slice(index + 1), need: place.need - weight };
       if (!isCompany(world, id)) {
         return (
@@ -410,7 +413,10 @@ const coalitionsOf = (world: World, party: string | undefined, reading = STRICT)
   return inclusionMinimal(sets).map(sorted).sort(bySizeThenIds);
 };
 
-/** Steps 1 to 5 for a company, and 3 to 5 for the party, whose prohibitions and sources are looked at elsewhere. */
+/**
+ * Applies the contract's verdict steps 1 to 5 for a company, or 3 to 5 for the party, whose prohibitions and
+ * sources are checked by the caller.
+ */
 const judge = (world: World, party: string | undefined): { verdict: Verdict; reasons: VerdictReason[] } => {
   const rules = rulesOf(world, party);
   if (party !== undefined) {
@@ -484,10 +490,10 @@ const withoutPairs = (world: World): World => ({
   },
 });
 
-/** Most possible repairs of which every set is tried. */
+/** Maximum number of possible repairs for which every subset is tried. */
 const MOST_REPAIRS = 6;
 
-/** Undefined where there are too many to try. */
+/** Returns the nearest repair sets, or undefined if there are too many repairs to try. */
 const nearestOf = (
   world: World,
   memberships: NonNullable<QuorumOutput['memberships']>,

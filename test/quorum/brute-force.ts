@@ -15,9 +15,9 @@ import type {
 } from '../../src/quorum/contract.ts';
 
 /**
- * The contract's meaning, written down once more and as plainly as possible: every question is answered by
- * trying all subsets of the people. It shares nothing with the engine but the contract's types. Good for up
- * to about ten people, and for instants in whole milliseconds.
+ * A brute-force reference implementation of the contract, version 1. It tries all subsets of the people, and
+ * shares only the contract's types with the engine. Suitable for up to about ten people, and for instants in
+ * whole milliseconds.
  */
 export const decideByBruteForce = (input: QuorumInput): QuorumOutput => {
   const at = Date.parse(input.at);
@@ -197,7 +197,7 @@ const needsOf = (input: QuorumInput, alternative: Alternative, at: number): Need
     return { group, members, need: members.length === 0 && typeof min !== 'number' ? 1 : need, min };
   });
 
-/** Whether different people of the set can fill all places: tries everyone in every place. */
+/** Whether different people of the set can fill all seats, by trying every person in every seat. */
 const canFill = (places: readonly (readonly string[])[], set: readonly string[]): boolean => {
   const [first, ...rest] = places;
   if (!first) return true;

@@ -7,7 +7,7 @@ import type {
   Rule,
 } from '../../src/quorum/contract.ts';
 
-/** A person whom nothing holds back. */
+/** A person without any impediment. */
 export const eligible = (id: string): Person => ({
   id,
   operator: { active: true, accountAccess: true },
@@ -19,7 +19,7 @@ export const group = (id: string, ...people: string[]): Group => ({
   members: people.map((person) => ({ person })),
 });
 
-/** `group: min` for each requirement. */
+/** Builds requirements from a map of group name to minimum. */
 export const requires = (mins: Record<string, Requirement['min']>): Requirement[] =>
   Object.entries(mins).map(([name, min]) => ({ group: name, min }));
 

@@ -9,7 +9,7 @@ export type Disagreement = { seed: number; field: string; one: unknown; other: u
 
 type Decider = (input: QuorumInput) => Partial<QuorumOutput>;
 
-/** The case of a seed, which must be a valid one. */
+/** Returns the random case of a seed, and throws if it is invalid. */
 export const caseOf = (seed: number): QuorumInput => {
   const parsed = parseInput(JSON.stringify(randomCase2(newRandom(seed))));
   if (!parsed.ok) throw new Error(`seed ${seed} makes no valid case: ${JSON.stringify(parsed.violations)}`);
@@ -17,8 +17,8 @@ export const caseOf = (seed: number): QuorumInput => {
 };
 
 /**
- * Where two deciders of version 2 differ over a case, in every field that both give. A field that one of them names
- * in `inexact` says nothing; the version of an engine may differ.
+ * Returns the fields in which two version 2 decisions of a case differ, among those that both provide. Fields
+ * that either lists in `inexact`, and the engine version, are ignored.
  */
 export const disagreementsOf = (
   seed: number,
@@ -40,10 +40,10 @@ export const disagreementsOf = (
   });
 };
 
-/** As it would be read: members that are undefined are not there. */
+/** Round-trips a value through JSON, which drops undefined properties. */
 const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-/** Compares two deciders over the cases of some seeds, and counts what the cases met. */
+/** Compares two deciders on the cases of a range of seeds, and counts which outcomes occurred. */
 export const compareDeciders = (
   [from, to]: readonly [number, number],
   one: Decider,

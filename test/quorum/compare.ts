@@ -11,12 +11,13 @@ import { decideByBruteForce } from './brute-force.ts';
 import { newRandom } from './random.ts';
 import { randomCase } from './random-case.ts';
 
-/** What a run of random cases met, to see that no construct is missing. */
+/** How often each outcome occurred in a run of random cases, to check that every construct is covered. */
 export type Tally = Record<string, number>;
 
 /**
- * Decides the random case of each seed with both engines and by brute force, and throws where they differ in
- * any field. The class engine decides again with few steps: whatever it does not call inexact must be right.
+ * Decides the random case of each seed with both engines and by brute force, and throws if any field differs.
+ * The class engine also runs with a small step budget, and every field that it does not mark as inexact must
+ * be correct.
  */
 export const compareSeeds = (from: number, to: number): Tally => {
   const tally: Tally = {};
@@ -70,7 +71,10 @@ const differ = (
   }
 };
 
-/** Few steps may leave a field open, which must then be named; what is said must still hold. */
+/**
+ * Checks a decision made with a small step budget: unproven fields must be listed in `inexact`, and
+ * everything stated must still be true.
+ */
 const checkBounded = (seed: number, bounded: Decision, expected: QuorumOutput): void => {
   const fail = (what: string): void => {
     throw new Error(

@@ -6,12 +6,12 @@ export type LargeCase = {
   groups: number;
   rules?: number;
   alternatives?: number;
-  /** Requirements of each alternative; all groups when absent. */
+  /** Number of requirements per alternative. Default: one per group. */
   requirements?: number;
   maxRequired?: number;
   /** Chance that a person is in a group; without it everyone is in exactly one. */
   overlap?: number;
-  /** Pairs that may not sign together, for each alternative. */
+  /** Number of pairs that may not sign together, per alternative. */
   pairs?: number;
   counting?: 'distinct' | 'cumulative';
   signed?: number;
@@ -19,7 +19,7 @@ export type LargeCase = {
   blocked?: number;
 };
 
-/** A case with many people, for which every person has an id in the order of the numbers. */
+/** Generates a case with many people, whose ids are zero-padded so that they sort numerically. */
 export const largeCase = (random: Random, shape: LargeCase): QuorumInput => {
   const ids = Array.from({ length: shape.people }, (_, i) => `p${String(i).padStart(3, '0')}`);
   const groups = Array.from({ length: shape.groups }, (_, index) => ({

@@ -2,8 +2,8 @@ import { cpfOf } from '../../sandbox/documents.ts';
 import { newRandom } from './random.ts';
 
 /**
- * An order that declares who may sign: about 100 KiB by default, and just under 1 MiB with 200 rules of 24
- * alternatives. The sandbox's areas take declared signers for the power `sign_receipt_term`.
+ * Generates an order that declares its signers: about 100 KiB by default, and just under 1 MiB with 200 rules
+ * of 24 alternatives. The sandbox's areas accept declared signers for the power `sign_receipt_term`.
  */
 export const largeOrder = (seed: number, rules = 40, alternatives = 10) => {
   const random = newRandom(seed);

@@ -15,8 +15,8 @@ import { randomCase } from './random-case.ts';
 const LATER = ['2026-12-31T23:59:59-03:00', '2027-06-01T00:00:00+02:00', null];
 
 /**
- * A valid case of version 2, of all constructs mixed, for up to five natural people: a case of version 1 to which
- * what only version 2 can say is added here and there.
+ * Generates a valid version 2 case that mixes all constructs, for up to five natural persons, by adding
+ * version 2 features at random to a version 1 case.
  */
 export const randomCase2 = (random: Random): QuorumInput => {
   const base = randomCase(random, 4);
@@ -114,7 +114,7 @@ const withMore = (random: Random, group: Group, companies: readonly string[]): G
   ],
 });
 
-/** Terms that are over are what most texts about terms are about. */
+/** Sometimes gives a membership an end in the past, since most rules on terms concern ended ones. */
 const withEnd = (random: Random, member: Membership, { members }: Group): Membership =>
   members.filter(({ person }) => person === member.person).length === 1 &&
   member.to === undefined &&
@@ -126,7 +126,7 @@ const withEnd = (random: Random, member: Membership, { members }: Group): Member
 const isAfter = (date: string | null, to: string | null | undefined): boolean =>
   date === null || Date.parse(date) > Date.parse(to ?? '');
 
-/** Some grants depend on one of an earlier group, so that none depends on itself. */
+/** Makes some memberships depend on one in an earlier group, which rules out cycles. */
 const withGrants = (random: Random, groups: readonly Group[]): Group[] =>
   groups.map((group, index) => ({
     ...group,

@@ -24,7 +24,7 @@ const INSTANTS = [
 ];
 const AMOUNTS = [0, 1, 100, 5_000, 10_000];
 
-/** A valid input with all the contract's constructs mixed, for `people` people at most. */
+/** Generates a valid input that mixes all version 1 constructs, with at most `maxPeople` people. */
 export const randomCase = (random: Random, maxPeople = 8): QuorumInput => {
   const ids = random.shuffle(
     ['p1', 'p10', 'p2', 'Z', 'é', 'a', 'p9', '\u{1F600}', '\uFFFD', 'b', 'c', 'd'].slice(0, 12),

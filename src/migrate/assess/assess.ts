@@ -11,15 +11,15 @@ import { assessRows } from './rows.ts';
 export type Assessment = {
   readonly server: string;
   readonly database: string;
-  /** How many are in the plan. */
+  /** Number of tables in the plan. */
   readonly tables: number;
   readonly views: number;
-  /** An estimate. */
+  /** Estimated total row count. */
   readonly rows: number;
   readonly findings: readonly Finding[];
   /** Every object of the source. */
   readonly inventory: readonly Pick<Item, 'kind' | 'name' | 'status'>[];
-  /** What was tried on the target; null without one. */
+  /** Counts of the statements, expressions and views tested on the target; null if there is no target. */
   readonly rehearsal: {
     readonly statements: number;
     readonly expressions: number;

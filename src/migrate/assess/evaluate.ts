@@ -18,7 +18,7 @@ import { boundaryValues, combine } from './samples.ts';
 
 export type Row = readonly (string | null)[];
 
-/** A value as PostgreSQL prints it, or the error that evaluation ended with. */
+/** A value as PostgreSQL prints it, or the error that its evaluation raised. */
 type Outcome = string | null | Error;
 
 /** Replaces each call that reads the clock with a column, so that both databases see the same time. */
@@ -38,7 +38,9 @@ const withoutClock = (definition: string): { definition: string; clocks: OutputC
   return { definition: parts.join(' '), clocks: [...clocks.values()] };
 };
 
-/** Large-object types cannot be compared or united; their `(max)` successors can. */
+/**
+ * Maps legacy large-object types, which cannot be compared or used in a UNION, to their `(max)` successors.
+ */
 const castable = (type: string): string =>
   ({ text: 'varchar(max)', ntext: 'nvarchar(max)', image: 'varbinary(max)', rowversion: 'binary(8)' })[
     type
@@ -72,7 +74,7 @@ const sourceSql = (
   return `SELECT [probe number], ${result} FROM (${sourceRowsSql(inputs, rows, true)}) AS [probe]`;
 };
 
-/** The same for PostgreSQL, with the columns `number`, `c0`, `c1` … */
+/** Builds a PostgreSQL query that returns these rows, with the columns `number`, `c0`, `c1` … */
 export const targetRowsSql = (
   schema: string,
   inputs: readonly OutputColumn[],
@@ -89,7 +91,7 @@ export const targetRowsSql = (
   return `${selects.join(' UNION ALL ')} OFFSET 0`;
 };
 
-/** The result of a query, or the error that its database answered with. */
+/** Returns the result of a query, or the database error that it raised. */
 export const orFailure = <Result>(query: Promise<Result>): Promise<Result | Error> =>
   query.catch((error: unknown) => {
     if (error instanceof SqlServerError || error instanceof pg.DatabaseError) return error;
@@ -113,7 +115,9 @@ const outcomesOf = async (
 
 const asText = { getTypeParser: () => (value: string) => value } as unknown as pg.CustomTypesConfig;
 
-/** Rows as text. An error leaves the transaction usable. */
+/**
+ * Runs a query in a savepoint, so that an error leaves the transaction usable, and returns its rows as text.
+ */
 export const queryTarget = async (target: Db, text: string): Promise<Row[]> => {
   await target.query('SAVEPOINT probe');
   try {
@@ -125,7 +129,10 @@ export const queryTarget = async (target: Db, text: string): Promise<Row[]> => {
   }
 };
 
-/** Some types are wider in the target, such as `money`. That alone is no fault of a translation. */
+/**
+ * Whether SQL Server reported an overflow. Some types, such as `money`, are wider in the target, so an
+ * overflow alone does not mean that a translation is wrong.
+ */
 export const isOverflow = (outcome: unknown): boolean =>
   outcome instanceof SqlServerError && [220, 232, 8115].includes(outcome.number);
 
@@ -142,7 +149,7 @@ const sampleRows = async (
   const rows = await server
     .query(`SELECT TOP (20) ${list} FROM ${bracketedPath(table.source)}`)
     .catch((error: unknown) => {
-      // Reported by the scan of the table.
+      // The table scan reports this error.
       if (error instanceof SqlServerError) return [];
       throw error;
     });

@@ -64,7 +64,8 @@ const rehearseIn = async (
   real: Design,
 ): Promise<Rehearsal> => {
   const { name } = real.plan;
-  // Another schema than the plan's, which may be in use. Its name is as long, so that PostgreSQL cuts names the same way.
+  // Uses a scratch schema, since the plan's schema may be in use. Its name is at least as long, so that
+  // PostgreSQL truncates derived names the same way.
   const scratch = `x${randomBytes(20).toString('hex')}`.slice(0, Math.max(12, name.length));
   const design = designMigration(model, { ...real.options, name: scratch });
   const findings = await schemaFindings(target, name);

@@ -8,7 +8,7 @@ import type { SqlServer } from '../sqlserver/connection.ts';
 import { retryDeadlocks, SqlServerError } from '../sqlserver/errors.ts';
 import { newReadProgress } from '../sqlserver/result-set.ts';
 
-// The obstacles that only the rows reveal.
+// Finds the migration obstacles that require scanning the rows.
 
 const showing = ({ source, table }: TableDesign, column: string, condition: string): string => {
   const key = source.indexes
@@ -40,7 +40,10 @@ const unstorable = (design: TableDesign, column: string, values: number): Findin
   };
 };
 
-/** Computed columns are read too: one that fails for some row would stop the migration. */
+/**
+ * Scans a table for values that would lose data. Computed columns are read too, because one that fails for
+ * any row would stop the migration.
+ */
 const lossFindings = async (
   server: SqlServer,
   design: TableDesign,
@@ -70,7 +73,10 @@ const lossFindings = async (
   });
 };
 
-/** In COPY text: a control character, which the databases sort or ignore differently, or one beyond U+FFFF. */
+/**
+ * Matches, in COPY text, a control character (which the two databases sort or ignore differently) or a
+ * character beyond U+FFFF.
+ */
 const oddInKey = /(?<!\\)(\\\\)*\\[bfnrtv]|[^\n\P{Cc}]|[\u{10000}-\u{10ffff}]/u;
 
 const keyFindings = async (server: SqlServer, { source, table }: TableDesign): Promise<Finding[]> => {
@@ -138,7 +144,7 @@ const largestValue = async (server: SqlServer, { table }: TableDesign): Promise<
   return Math.max(...row.map(Number));
 };
 
-/** Reads the rows of a table. `lobBytes`: the size of its largest value of a large-object type. */
+/** Scans the rows of a table for findings. `lobBytes` is the size of its largest large-object value. */
 export const assessRows = async (
   server: SqlServer,
   design: TableDesign,

@@ -3,7 +3,7 @@ import { baseOf, digitsOf, familyOf, integerLimits, isUnicode, lengthOf } from '
 
 // Values on which an expression is evaluated, as PostgreSQL prints them.
 
-/** The limits of the type, and each constant with its two neighbours. */
+/** Returns sample numbers: the limits of the type, and each constant with its two neighbours. */
 const exactValues = (type: string, constants: readonly string[]): string[] => {
   const [precision, scale] = digitsOf({ type });
   const one = 10n ** BigInt(scale);
@@ -21,7 +21,10 @@ const exactValues = (type: string, constants: readonly string[]): string[] => {
     });
 };
 
-/** The constants in other cases and with a trailing blank, and strings that match a LIKE pattern. */
+/**
+ * Returns sample strings: the constants in upper and lower case and with a trailing blank, and strings that
+ * match a LIKE pattern.
+ */
 const textValues = (type: string, constants: readonly string[]): string[] => {
   const length = Math.min(lengthOf(type), 200);
   const near = constants.flatMap((text) => {
@@ -78,7 +81,10 @@ export const boundaryValues = (type: string, definition: string): string[] => {
   return [...new Set(values[familyOf(type)]?.() ?? [])].slice(0, 40);
 };
 
-/** Rows in which each column takes each of its values, first in step with the others and then shifted against them. */
+/**
+ * Builds rows in which each column takes each of its values, first aligned with the other columns and then at
+ * shifted offsets.
+ */
 export const combine = (columns: readonly (readonly (string | null)[])[]): (string | null)[][] => {
   const longest = Math.max(1, ...columns.map(({ length }) => length));
   return (columns.length > 1 ? [0, 1, 2] : [0]).flatMap((shift) =>

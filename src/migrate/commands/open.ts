@@ -7,7 +7,7 @@ import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { MigrateDeps } from '../copy/deps.ts';
 import { type SqlServer, withSqlServer } from '../sqlserver/connection.ts';
 
-/** Addresses on the command line go before the settings. */
+/** Command-line addresses, which take precedence over the settings. */
 export type AddressOptions = { source?: string; target?: string };
 
 export const sourceOf = (config: Config, given: string | undefined): string => {
@@ -23,7 +23,7 @@ const nameOfTarget = (address: string): string => {
   return `${hostname}:${port || 5432}${decodeURIComponent(pathname)}`;
 };
 
-/** The given PostgreSQL, or Lastro's own database. */
+/** Opens a pool to the given PostgreSQL address, or to Lastro's own database if none is given. */
 export const openTargetPool = async (
   context: CliContext,
   address: string | undefined,
@@ -40,7 +40,7 @@ export const openTargetPool = async (
 
 type OpenedMigration = MigrateDeps & { readonly config: Config; readonly close: () => Promise<void> };
 
-/** What the commands of a migration work with. */
+/** Opens the dependencies of the migration commands. */
 export const openMigration = async (
   context: CliContext,
   { source, target: address }: AddressOptions,

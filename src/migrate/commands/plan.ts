@@ -116,7 +116,7 @@ export const planCommand = (
     };
     for (const [path, text] of Object.entries(files)) {
       await mkdir(dirname(join(into, path)), { recursive: true });
-      // A plan that people have worked on is never overwritten.
+      // An existing plan may have been edited, so it is never overwritten.
       await writeOutputFile(join(into, path), text, { replace: false }).catch(
         (error: NodeJS.ErrnoException) => {
           if (error.code !== 'EEXIST') throw error;

@@ -9,7 +9,7 @@ import { openRowProgress } from './progress.ts';
 
 export type RunOptions = AddressOptions & { json?: boolean };
 
-/** The plan of a folder, for a run that can be started again. */
+/** Reads the plan in a folder and builds the request for a restartable run. */
 export const requestOf = async (context: CliContext, folder: string): Promise<MigrateRequest> => {
   const plan = await readPlan(folder);
   return {

@@ -20,7 +20,7 @@ type CutoverOptions = RunOptions & {
   out?: string;
 };
 
-/** An unset shell variable gives an empty command, which would succeed. */
+/** Rejects empty hook commands: an unset shell variable expands to an empty command, which would succeed. */
 const requireCommands = (hooks: Readonly<Record<string, string | undefined>>): void => {
   for (const [name, command] of Object.entries(hooks))
     if (command?.trim() === '')

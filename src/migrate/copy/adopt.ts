@@ -47,7 +47,7 @@ const adoptTable = async (
   return sizeOf(ranges).rows;
 };
 
-/** Of each row that has changed, the last state counts. */
+/** Applies DMS change files to a table. The last change of each row wins. */
 const applyChanges = async (
   tx: Tx,
   table: PlanTable,
@@ -73,7 +73,7 @@ const applyChanges = async (
     DROP TABLE dms_changes`)
     .catch((error: unknown) => {
       if (!(error instanceof pg.DatabaseError && /^23/.test(error.code ?? ''))) throw error;
-      // Without the cause, which quotes the row.
+      // The cause is omitted because it quotes the row.
       throw new ExpectedError(
         `${files.store.url}/${changes[0]}${changes.length > 1 ? ' and the change files after it' : ''}: ` +
           `the changed rows violate ${error.constraint ?? 'a constraint'} of ${table.target}. Reload the table in DMS`,
@@ -94,13 +94,16 @@ const loadFiles = async (
     if (load.length > 0) await deleteRows(tx, target.migration, table);
     for (const key of load)
       await copyFile(tx, `COPY ${path} (${targetColumns(table)}) FROM STDIN`, { files, key, table });
-    // Without a key nothing says which row has changed; the next run reads such a table again.
+    // Without a key, changes cannot be matched to rows; the next run reads such a table again.
     if (changes.length > 0 && table.key.length > 0)
       await applyChanges(tx, table, { migration: target.migration, files, changes });
   });
 };
 
-/** Makes the plan's relations in the target the migration's own. @throws ExpectedError if a table is missing */
+/**
+ * Records the plan's relations in the target as owned by the migration. @throws ExpectedError if a table is
+ * missing
+ */
 const takeOwnership = (target: Target, plan: Plan): Promise<void> =>
   changeTarget(target, async (tx) => {
     const existing = await existingRelations(tx, relationsOf(plan));
@@ -124,8 +127,9 @@ type Adopted = {
 };
 
 /**
- * Begins a migration with rows that another tool has moved: those in the target's tables, or in the files that AWS DMS
- * left. Whether they are the source's is for the next run, which replaces the ranges that differ, and for the proof.
+ * Starts a migration from rows that another tool copied, either into the target's tables or into AWS DMS
+ * files. The rows are not compared with the source here: the next run replaces the ranges that differ, and
+ * validation proves equality.
  */
 export const adoptRows = async (
   deps: MigrateDeps,
@@ -138,12 +142,12 @@ export const adoptRows = async (
   return withMigrationLease(deps, request, files ? 'load' : 'adopt', async (held) => {
     if (files) for (const { path, sql } of request.files.before) await applyFile(held.target, path, sql);
     await takeOwnership(held.target, plan);
-    // Whoever has filled the tables has made them, too.
+    // The tool that filled the tables also created them, so the DDL files are only recorded as applied.
     if (!files) for (const { path, sql } of request.files.before) await noteFile(held.target, path, sql);
     await advance(held, 'copy');
     await pairJournal(held);
     for (const table of plan.tables) {
-      // Change tracking says nothing about these rows. If this is interrupted, the next run copies the rest.
+      // Change tracking does not cover these rows. If adoption is interrupted, the next run copies the rest.
       await recordTrackingVersion(held.journal, table, null);
       await markUnstaged(held.target, table);
       await deleteRanges(held.journal, table, 1);

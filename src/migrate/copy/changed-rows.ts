@@ -20,7 +20,7 @@ import {
 import { lossesOf, unstorableRules } from './source-text.ts';
 import { textOf } from './target-text.ts';
 
-/** A row as it is now; `line` is undefined if it was deleted. */
+/** The current state of a changed row; `line` is undefined if the row was deleted. */
 export type ChangedRow = { readonly key: KeyPosition; readonly line: string | undefined };
 
 /** The rows of a table that changed after the version `since`, in the order of its key. */
@@ -30,7 +30,7 @@ export type Changes = {
   readonly losses: LossesByColumn;
 };
 
-/** The COPY text of the rows that exist. */
+/** Returns the COPY text of the rows that were not deleted. */
 export const textOfRows = (rows: readonly ChangedRow[]): Buffer[] =>
   rows.flatMap(({ line }) => (line === undefined ? [] : Buffer.from(`${line}\n`)));
 
@@ -76,7 +76,7 @@ export const hasRespelledKey = async (
   return (await linesOf(textOf(target, sql))).some((line) => !known.has(JSON.stringify(fieldsOf(line))));
 };
 
-/** The text of a range with changed rows replaced, removed or inserted. */
+/** Yields the COPY text of a range with the changed rows replaced, removed or inserted. */
 export async function* patchText(
   table: PlanTable,
   text: AsyncIterable<Buffer>,

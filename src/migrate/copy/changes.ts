@@ -8,9 +8,12 @@ import type { StagedRange } from './journal.ts';
 import { type KeyPosition, keyColumns, keyPositionComparator, textLiteral } from './key-position.ts';
 import { endsOf } from './range-hashes.ts';
 
-// SQL Server's change tracking.
+// Queries SQL Server's change tracking to find the rows that changed since the last copy.
 
-/** The database's current version; null if no table is tracked, or if it is a replica, which cannot read the changes. */
+/**
+ * Returns the current change tracking version, or null if no table is tracked or the database is a replica,
+ * which cannot read changes.
+ */
 export const trackingVersion = async (
   server: SqlServer,
   { tables, state }: SourceModel,
@@ -21,8 +24,8 @@ export const trackingVersion = async (
 };
 
 /**
- * Whether change tracking names every row whose copy would change. It names rows by their primary key, and does not notice
- * when a computed column that is not persisted gets another value.
+ * Whether change tracking reports every row whose copy would change. It identifies rows by primary key, and
+ * misses changes to computed columns that are not persisted.
  */
 export const isTracked = (table: PlanTable, source: SourceTable | undefined): boolean => {
   const primary = source?.indexes.find(({ kind }) => kind === 'primary key')?.columns ?? [];
@@ -57,7 +60,10 @@ export const tracksChangesSince = async (
 const changeTable = ({ source }: PlanTable, since: string): string =>
   `CHANGETABLE(CHANGES ${bracketedPath(source)}, ${since}) AS c`;
 
-/** How many rows changed after a version; undefined if that is not known. */
+/**
+ * Counts the rows that changed after a version. Returns undefined if change tracking no longer covers that
+ * version.
+ */
 export const countChanges = async (
   server: SqlServer,
   table: PlanTable,
@@ -68,7 +74,10 @@ export const countChanges = async (
   return Number(count);
 };
 
-/** The names that `changedRowsSql` gives to the tracked key, so that the table's own columns need no prefix. */
+/**
+ * Returns the aliases that `changedRowsSql` gives to the tracked key columns, so that the table's own columns
+ * need no prefix.
+ */
 export const changedKeyNames = ({ key }: PlanTable): string[] =>
   key.map((_, at) => `[changed key ${at + 1}]`);
 
@@ -100,7 +109,7 @@ export const rangeFinder = (
   };
 };
 
-/** The positions of the ranges that have a row which changed after a version. */
+/** Returns the indexes of the ranges that contain a row that changed after a version. */
 export const changedRanges = async (
   server: SqlServer,
   table: PlanTable,

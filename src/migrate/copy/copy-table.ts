@@ -20,7 +20,7 @@ import { lossesOf, sourceText } from './source-text.ts';
 import { stagedText, stageText } from './stage.ts';
 import { type LoadableRange, loadedRanges, loadRanges, type Target, trimTarget } from './target.ts';
 
-/** Where a test may stop the copy. */
+/** Failpoints at which a test can interrupt the copy. */
 export type Failpoint = 'staged' | 'noted' | 'loaded' | 'trimmed' | 'complete';
 
 export type CopyDeps = {
@@ -28,17 +28,20 @@ export type CopyDeps = {
   readonly target: Target;
   readonly store: Store;
   readonly plan: Plan;
-  /** How many bytes of text make a range. */
+  /** Target size of a range, in bytes of COPY text. */
   readonly rangeBytes: number;
-  /** Takes the foreign keys of a table off the target. Called before its rows are changed. */
+  /** Drops a table's foreign keys in the target. Called before its rows are changed. */
   readonly dropConstraints: (table: PlanTable) => Promise<unknown>;
-  /** Told of rows that came from the source. */
+  /** Called with the number of rows read from the source since the last call. */
   readonly progress?: ((rows: number) => void) | undefined;
-  /** Called at each named point; what it throws ends the run as a crash would. */
+  /** Called at each failpoint. If it throws, the run ends as if it had crashed. */
   readonly failpoint?: ((point: Failpoint) => Promise<void>) | undefined;
 };
 
-/** @throws ExpectedError for a loss that nobody has accepted */
+/**
+ * Checks that the plan accepts every counted loss. @throws ExpectedError for a loss that has not been
+ * accepted
+ */
 export const requireAccepted = ({ accepted }: Plan, table: PlanTable, losses: LossesByColumn): void => {
   for (const { source, unstorable } of table.columns.filter(
     (column, at) => column.source !== table.columns[at - 1]?.source,
@@ -56,7 +59,7 @@ export const requireAccepted = ({ accepted }: Plan, table: PlanTable, losses: Lo
     }
 };
 
-/** Reads a part of a table from the source. `newLosses` answers what was lost since it was last called. */
+/** Reads a key span of a source table. `newLosses` returns the losses counted since its previous call. */
 const readSpan = (deps: CopyDeps, server: SqlServer, table: PlanTable, span: Span) => {
   const reading = newReadProgress();
   let counted: Losses[] = [];
@@ -74,7 +77,7 @@ const readSpan = (deps: CopyDeps, server: SqlServer, table: PlanTable, span: Spa
   };
 };
 
-/** Reads the ranges at these positions again, in one query that spans from the first of them to the last. */
+/** Stages the ranges at these indexes again, with one source query that spans from the first to the last. */
 const stageAgain = async (
   deps: CopyDeps,
   server: SqlServer,
@@ -97,7 +100,7 @@ const stageAgain = async (
   }
 };
 
-/** Loads what the journal has and the target has not, or not any more as it is. */
+/** Loads the staged ranges that the target lacks or has with a different hash. */
 export const loadMissing = async (deps: CopyDeps, table: PlanTable): Promise<void> => {
   const { journal, target, store } = deps;
   const { ranges } = await readTableJournal(journal, table);
@@ -120,12 +123,15 @@ export const loadMissing = async (deps: CopyDeps, table: PlanTable): Promise<voi
   await deps.failpoint?.('loaded');
 };
 
-/** In memory beside the one that is read: one is being stored, two are being loaded, which takes longer than to read them. */
+/**
+ * Maximum ranges in memory besides the one being read: one is being stored and two are being loaded, since
+ * loading is slower than reading.
+ */
 const rangesAtOnce = 3;
 
 /**
- * Stages a text as the ranges behind `last`, to the end of the table. While one is read, those before it are stored, noted in
- * their order, and loaded into the target by `load`.
+ * Stages COPY text as new ranges after `last`, to the end of the table. While one range is read, earlier ones
+ * are stored, recorded in the journal in order, and loaded into the target by `load`.
  */
 export const stageRest = async (
   { journal, store, rangeBytes, failpoint }: Pick<CopyDeps, 'journal' | 'store' | 'rangeBytes' | 'failpoint'>,
@@ -161,7 +167,7 @@ export const stageRest = async (
   try {
     for await (const blocks of coalesceBlocks(text, rangeBytes)) {
       const losses = newLosses();
-      // Where a range can't be noted, none behind it is.
+      // Chained so that, if recording one range fails, no later range is recorded.
       const next = noted.then((before) => note(blocks, { before: before?.range, losses }));
       noted = next;
       const loaded = next.then(load);
@@ -171,14 +177,14 @@ export const stageRest = async (
     }
     await Promise.all(loading);
   } finally {
-    // Nothing goes on behind the back of whoever called.
+    // Waits for pending loads, so that none continues after this function returns.
     await Promise.allSettled(loading);
   }
   await markComplete(journal, table);
   await failpoint?.('complete');
 };
 
-/** Reads on from the last range to the end of the table, and loads while it reads. */
+/** Copies the rows after the last staged range, loading them into the target while reading. */
 const copyRest = async (deps: CopyDeps, server: SqlServer, table: PlanTable): Promise<void> => {
   const last = (await readTableJournal(deps.journal, table)).ranges.at(-1);
   await stageRest(deps, table, {
@@ -191,7 +197,10 @@ const copyRest = async (deps: CopyDeps, server: SqlServer, table: PlanTable): Pr
   });
 };
 
-/** Reads a table from behind its first `keep` ranges on; what the target has there goes first. */
+/**
+ * Copies a table again after its first `keep` ranges, first deleting the target's rows beyond them. Kept
+ * ranges listed in `changed` are read again too.
+ */
 export const copyFrom = async (
   deps: CopyDeps,
   server: SqlServer,
@@ -208,7 +217,7 @@ export const copyFrom = async (
   await trimTarget(deps.target, table, { last: last?.number ?? 0, after: last?.upTo ?? undefined });
   await deps.failpoint?.('trimmed');
   const again = [...ranges.keys()].filter((at) => at < keep && changed.has(at));
-  // Without an index in this order, every query reads the whole table.
+  // If no index has this order, every query scans the whole table, so all ranges are read in one query.
   for (const positions of isSeekable(table) ? again.map((at) => [at]) : [again])
     if (positions.length > 0) await stageAgain(deps, server, table, { ranges, positions });
   await loadMissing(deps, table);

@@ -6,9 +6,9 @@ import { readNextIdentities } from '../sqlserver/catalogue.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { majorVersion, readSequences } from '../sqlserver/database.ts';
 
-/** Where the source's identities and sequences stand. */
+/** The current values of the source's identities and sequences. */
 export type Counters = {
-  /** The next value, by table. */
+  /** The next identity value, by table name. */
   readonly identities: ReadonlyMap<string, string>;
   readonly sequences: readonly SourceSequence[];
 };
@@ -18,7 +18,10 @@ export const readCounters = async (server: SqlServer, model: SourceModel): Promi
   sequences: await readSequences(server, majorVersion(model.server)),
 });
 
-/** Statements that make the target's identities and sequences continue where the source's are, by source object. */
+/**
+ * Builds the statements that set the target's identities and sequences to the source's current values, each
+ * with the name of its source object.
+ */
 export const counterStatements = (
   plan: Plan,
   { identities, sequences }: Counters,

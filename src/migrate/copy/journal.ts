@@ -6,15 +6,16 @@ import type { Losses } from '../sqlserver/values.ts';
 import { type Phase, type State, stateOf } from '../state/phases.ts';
 import type { KeyPosition } from './key-position.ts';
 
-// What was copied of a source, in Lastro's own database. The texts themselves are in the object store.
+// The copy journal: records in Lastro's own database which ranges were copied. The COPY text itself is in the
+// object store.
 
-/** By column of the source. */
+/** Loss counts, keyed by source column name. */
 export type LossesByColumn = Readonly<Record<string, Losses>>;
 
-/** A part of a table in the order of its key, as COPY text in the object store. */
+/** A range of a table's rows in key order, stored as COPY text in the object store. */
 export type StagedRange = {
   readonly number: number;
-  /** The key up to which it goes; null where the table has none. The last range has no end. */
+  /** Inclusive upper key bound; null if the table has no key. The last range is treated as unbounded. */
   readonly upTo: KeyPosition | null;
   readonly rows: number;
   readonly bytes: number;
@@ -23,14 +24,14 @@ export type StagedRange = {
   readonly losses: LossesByColumn;
 };
 
-/** What ranges have together. */
+/** Returns the total rows and bytes of the ranges. */
 export const sizeOf = (ranges: readonly StagedRange[]): { rows: number; bytes: number } => ({
   rows: ranges.reduce((sum, { rows }) => sum + rows, 0),
   bytes: ranges.reduce((sum, { bytes }) => sum + bytes, 0),
 });
 
 export type TableJournal = {
-  /** Read to its end. */
+  /** Whether the table was read to its end. */
   readonly complete: boolean;
   readonly version: string | null;
   readonly ranges: readonly StagedRange[];
@@ -38,7 +39,9 @@ export type TableJournal = {
 
 export type Journal = { readonly pool: Pool; readonly migration: string; readonly fence: Fence };
 
-/** Changes the journal, unless another run has taken over. @throws FenceLostError */
+/**
+ * Runs `work` in a journal transaction, unless another run has taken over the lease. @throws FenceLostError
+ */
 export const changeJournal = <Result>(
   { pool, fence }: Journal,
   work: (tx: Tx) => Promise<Result>,
@@ -48,13 +51,16 @@ export const changeJournal = <Result>(
     return work(tx);
   });
 
-/** Records a migration if it is new, and the plan that it follows. Its target changes only with a phase: see `mirrorPhase`. */
+/**
+ * Creates the journal entry of a migration, or updates its plan and source. The recorded target changes only
+ * with a phase change; see `mirrorPhase`.
+ */
 export const openJournal = async (
   journal: Journal,
   { plan, source, target }: { plan: Plan; source: string; target: string },
 ): Promise<void> =>
   changeJournal(journal, async (tx) => {
-    // A version of change tracking only holds for the same server and the same columns.
+    // A change tracking version is valid only for the same server and the same columns.
     await tx.query(
       `UPDATE migration_tables t SET version = NULL FROM migrations m, jsonb_array_elements(m.plan->'tables') AS planned
        WHERE m.name = $1 AND t.migration = m.name AND planned->>'source' = t.source
@@ -72,7 +78,7 @@ export const openJournal = async (
     );
   });
 
-/** Every table of a migration by its name in the source, or only one. */
+/** Reads the journal of every table of a migration, or only of `source`, keyed by source table name. */
 export const readJournal = async (
   db: Db,
   migration: string,
@@ -129,7 +135,7 @@ export const recordRange = (journal: Journal, table: PlanTable, range: StagedRan
     ),
   );
 
-/** Deletes the ranges from a number on, so that the table is read again from there. */
+/** Deletes the ranges numbered `from` and above, so that the table is read again from there. */
 export const deleteRanges = (journal: Journal, { source }: PlanTable, from: number): Promise<void> =>
   changeJournal(journal, async (tx) => {
     const of = [journal.migration, source];
@@ -164,22 +170,31 @@ export const recordTrackingVersion = (
 export const markComplete = (journal: Journal, table: PlanTable): Promise<unknown> =>
   noteInTable(journal, table, ['complete', true]);
 
-/** What an installation last saw of a migration. The target's record decides; this serves `status` and the API. */
+/**
+ * The installation's cached copy of a migration's state, used by `status` and the API. The record in the
+ * target is authoritative.
+ */
 export type KnownMigration = {
   readonly phase: Phase;
   readonly plan: Plan;
   readonly source: string;
   readonly target: string;
-  /** Of the target's record; null before the first phase, and after a release up to 0.3. */
+  /**
+   * Id of the migration record in the target; null before the first phase change, or if written by a release
+   * up to 0.3.
+   */
   readonly targetId: string | null;
   readonly pairing: string | null;
 };
 
-/** Releases up to 0.3 write only the state. */
+/** Returns the stored phase, or falls back to the state, since releases up to 0.3 write only the state. */
 export const phaseOf = ({ phase, state }: { phase: Phase | null; state: State }): Phase =>
   phase !== null && stateOf(phase) === state ? phase : state;
 
-/** Undefined if the installation has no migration of this name. */
+/**
+ * Reads the installation's copy of a migration's state. Returns undefined if there is no migration of this
+ * name.
+ */
 export const readKnown = async (db: Db, migration: string): Promise<KnownMigration | undefined> => {
   const { rows } = await db.query<Omit<KnownMigration, 'phase'> & { phase: Phase | null; state: State }>(
     'SELECT phase, state, plan, source, target, target_id AS "targetId", pairing FROM migrations WHERE name = $1',

@@ -4,14 +4,15 @@ import type { PlanColumn, PlanTable } from '../plan/plan-file.ts';
 import { isText, partsOf } from '../plan/types.ts';
 import { fieldsOf } from '../text/fields.ts';
 
-// A row's place in the order of its table: the same in SQL Server, in PostgreSQL and here. Numbers and dates sort alike
-// everywhere; texts do only by their bytes, so each side is asked for that order. (Characters beyond U+FFFF sort by UTF-16
-// in SQL Server and by code point in PostgreSQL: in a key they show as a difference, never as an equality.)
+// A row's position in key order, which must be the same in SQL Server, PostgreSQL and this code. Numbers and
+// dates sort alike everywhere; strings do only in binary order, so both databases are queried in that order.
+// (Characters beyond U+FFFF sort by UTF-16 in SQL Server and by code point in PostgreSQL. In a key they can
+// cause a false difference, but never a false equality.)
 
 /** The values of a row's key, as PostgreSQL prints them. */
 export type KeyPosition = readonly string[];
 
-/** The columns of a table's key, and where they stand among all. */
+/** Returns a table's key columns, each with its index among all columns. */
 export const keyColumns = ({ key, columns }: PlanTable): { column: PlanColumn; at: number }[] =>
   key.map((name) => {
     const at = columns.findIndex(({ target }) => target === name);
@@ -22,11 +23,15 @@ export const keyColumns = ({ key, columns }: PlanTable): { column: PlanColumn; a
 
 const binary = 'COLLATE Latin1_General_BIN2';
 
-/** What SQL Server sorts a key column by. Other code pages than UTF-16 have an order of their own. */
+/**
+ * Returns the T-SQL sort expression for a key column. Strings are converted to UTF-16, because other code
+ * pages have their own order.
+ */
 const sourceOrder = ({ source, type }: PlanColumn): string => {
   const name = bracketed(source);
   const { name: base, args } = partsOf(type);
-  // In lower case, as PostgreSQL prints it; without a conversion its last six bytes would count first.
+  // Sorts a GUID as lower-case text, as PostgreSQL prints it. Natively, SQL Server compares its last six
+  // bytes first.
   if (base === 'uniqueidentifier') return `LOWER(CONVERT(char(36), ${name})) ${binary}`;
   if (/^(var)?char$/.test(base))
     return `CONVERT(nvarchar(${Math.min(4_000, Number(args[0] ?? 1))}), ${name}) ${binary}`;
@@ -34,30 +39,34 @@ const sourceOrder = ({ source, type }: PlanColumn): string => {
 };
 
 /**
- * A string in T-SQL. One with control characters or `$(` is written in hexadecimal: T-SQL drops a backslash together with
- * a line break after it, and sqlcmd interprets `GO` lines and `$(name)` even inside quotes.
+ * Returns a T-SQL string literal. A string with control characters or `$(` is written in hexadecimal, because
+ * T-SQL drops a backslash followed by a line break, and sqlcmd interprets `GO` lines and `$(name)` even
+ * inside quotes.
  */
 export const textLiteral = (text: string): string =>
   /\p{Cc}|\$\(/u.test(text)
     ? `CONVERT(nvarchar(max), 0x${Buffer.from(text, 'utf16le').toString('hex')})`
     : `N'${text.replaceAll("'", "''")}'`;
 
-/** A value that PostgreSQL printed, in T-SQL. */
+/** Converts a value in PostgreSQL's text format to a T-SQL literal. */
 export const sourceLiteral = ({ type }: Pick<PlanColumn, 'type'>, value: string): string => {
   const { name: base } = partsOf(type);
   if (base === 'uniqueidentifier') return `'${value}'`;
-  // A char is filled up with blanks, which count for nothing where SQL Server compares.
+  // `char` values are padded with blanks, which SQL Server ignores in comparisons.
   const text = /^n?char$/.test(base) ? value.replace(/ +$/, '') : value;
   if (isText(type)) return textLiteral(text);
   if (base === 'bit') return value === 't' ? '1' : '0';
   if (/binary|image|rowversion/.test(base)) return `0x${value.slice(2)}`;
-  // With a T between day and time the text is read alike under every language of a session.
+  // With a T between date and time, the literal parses the same under every session language.
   if (/date|time/.test(base))
     return `CAST('${value.replace(' ', 'T').replace(/\+00$/, '+00:00')}' AS ${type})`;
   return value;
 };
 
-/** T-SQL that is true for rows behind (`>`) or up to (`<=`) a place. It has no comparison of rows, so this is one spelled out. */
+/**
+ * Builds a T-SQL condition for rows after (`>`) or up to (`<=`) a key position. T-SQL has no row comparison,
+ * so it is expanded column by column.
+ */
 const sourceCondition = (table: PlanTable, place: KeyPosition, side: '>' | '<='): string => {
   const parts = keyColumns(table).map(({ column }, at) => ({
     order: sourceOrder(column),
@@ -69,7 +78,8 @@ const sourceCondition = (table: PlanTable, place: KeyPosition, side: '>' | '<=')
     return [...before, `${order} ${isLast ? side : (side[0] ?? '')} ${literal}`].join(' AND ');
   });
   const [first] = parts;
-  // For the optimiser, which finds no seek in alternatives.
+  // A redundant bound on the first column, because the optimiser cannot derive an index seek from OR
+  // conditions.
   const seek = parts.length > 1 && first ? `${first.order} ${side[0]}= ${first.literal} AND ` : '';
   return `${seek}(${alternatives.map((each) => `(${each})`).join(' OR ')})`;
 };
@@ -79,11 +89,14 @@ export type Span = { readonly after?: KeyPosition | undefined; readonly upTo?: K
 export const sourceColumns = ({ columns }: PlanTable): string =>
   columns.map(({ source, read }) => read ?? bracketed(source)).join(', ');
 
-/** Whether SQL Server can find a span through the table's index: it is asked for another order of strings and GUIDs. */
+/**
+ * Whether SQL Server can seek a span through the table's index. It cannot for string and GUID keys, which are
+ * queried in a different order.
+ */
 export const isSeekable = (table: PlanTable): boolean =>
   keyColumns(table).every(({ column }) => sourceOrder(column) === bracketed(column.source));
 
-/** Reads a table's columns in order, or the part of it between two places. */
+/** Builds the T-SQL query that reads a table, or a span of it, in key order. */
 export const sourceQuery = (table: PlanTable, { after, upTo }: Span = {}): string => {
   const conditions = [
     ...(after ? [sourceCondition(table, after, '>')] : []),
@@ -100,7 +113,7 @@ const targetOrder = ({ target, type }: PlanColumn): string =>
 export const targetColumns = (table: PlanTable): string =>
   table.columns.map(({ target }) => quoted(target)).join(', ');
 
-/** The same of the target, whose types read what they print. */
+/** Builds the PostgreSQL condition for the rows in a span. Key values are cast from their text form. */
 export const targetCondition = (table: PlanTable, { after, upTo }: Span): string => {
   const keys = keyColumns(table);
   const row = `ROW(${keys.map(({ column }) => targetOrder(column)).join(', ')})`;
@@ -115,7 +128,10 @@ export const targetCondition = (table: PlanTable, { after, upTo }: Span): string
 
 export const keyList = ({ key }: PlanTable): string => key.map(quoted).join(', ');
 
-/** A condition of the target for the rows with these keys, under the collations of its columns. */
+/**
+ * Builds a PostgreSQL condition that matches the rows with these keys, under the collations of the key
+ * columns.
+ */
 export const keysCondition = (
   table: PlanTable,
   keys: readonly KeyPosition[],
@@ -148,7 +164,7 @@ export const keyPositionReader = (table: PlanTable): ((line: string) => KeyPosit
 };
 
 const compareDecimals = (one: string, other: string): number => {
-  // Both have the scale of their column, so that without the point they are whole numbers.
+  // Both values have their column's scale, so they can be compared as integers without the decimal point.
   const [first, second] = [one, other].map((text) => BigInt(text.replace('.', '')));
   return first === second ? 0 : (first ?? 0n) < (second ?? 0n) ? -1 : 1;
 };

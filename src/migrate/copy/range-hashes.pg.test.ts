@@ -22,7 +22,7 @@ afterAll(() => fixture.close());
 it('names the ranges that the target does not print as they were copied', async () => {
   expect(ranges.length).toBeGreaterThan(3);
   expect(await differing()).toEqual([]);
-  // The first and the last row: a value that is another one, and a row that is gone.
+  // Changes a value in the first row and deletes the last row.
   await fixture.target.pool.query(`
     UPDATE vendas.cota SET credito = credito + 0.0001 WHERE (grupo, numero) = (SELECT grupo, numero FROM vendas.cota ORDER BY 1, 2 LIMIT 1);
     DELETE FROM vendas.cota WHERE (grupo, numero) = (SELECT grupo, numero FROM vendas.cota ORDER BY 1 DESC, 2 DESC LIMIT 1)`);

@@ -11,17 +11,17 @@ import { type KeyPosition, keyPositionComparator, keyPositionReader, type Span }
 import { sourceText } from './source-text.ts';
 import { targetText } from './target-text.ts';
 
-/** The part of its table that a range stands for, or several do. */
+/** Returns the key span covered by the ranges at indexes `first` to `last`. */
 export const spanOf = (ranges: readonly StagedRange[], first: number, last = first): Span => ({
   after: ranges[first - 1]?.upTo ?? undefined,
   upTo: last === ranges.length - 1 ? undefined : (ranges[last]?.upTo ?? undefined),
 });
 
-/** Where each range ends, but the last, which has no end. */
+/** Returns the upper key bound of each range except the last, which is unbounded. */
 export const endsOf = (ranges: readonly StagedRange[]): KeyPosition[] =>
   ranges.slice(0, -1).map(({ upTo }) => upTo ?? []);
 
-/** Cuts a text behind these places, and yields its pieces with the position of the part that they belong to. */
+/** Splits COPY text after each key position in `ends`, and yields each piece with the index of its part. */
 export async function* splitAt(
   table: PlanTable,
   ends: readonly KeyPosition[],
@@ -45,8 +45,9 @@ export async function* splitAt(
 }
 
 /**
- * The places in `ranges` of those that a text of the table, in the order of its key, does not have as they were staged; 0 where
- * it has rows and there are no ranges. One pass: a query for each range would sort a table again and again whose key is text.
+ * Hashes a table's COPY text, in key order, and returns the indexes of the ranges whose hash differs from the
+ * staged one (index 0 if there are rows but no ranges). Uses one pass, because a query per range would sort a
+ * table with a text key each time.
  */
 const differingRanges = async (
   table: PlanTable,
@@ -60,7 +61,7 @@ const differingRanges = async (
   return hashes.flatMap((each, at) => (each.digest('hex') === (ranges[at]?.sha256 ?? ofNothing) ? [] : [at]));
 };
 
-/** The places in `ranges` of those that the source does not have any more as they were staged. */
+/** Returns the indexes of the ranges whose rows in the source differ from the staged copy. */
 export const differingInSource = (
   server: SqlServer,
   table: PlanTable,
@@ -69,8 +70,8 @@ export const differingInSource = (
 ): Promise<number[]> => differingRanges(table, ranges, sourceText(server, table, {}, { reading }));
 
 /**
- * The same of the target. PostgreSQL takes longer to print rows than it takes to hash them here, so two connections print
- * half of the table each.
+ * Returns the indexes of the ranges whose rows in the target differ from the staged copy. PostgreSQL outputs
+ * rows more slowly than they are hashed here, so two connections read half of the table each.
  */
 export const differingInTarget = async (
   target: Pool,

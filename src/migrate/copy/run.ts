@@ -48,22 +48,24 @@ export const readPlannedModel = async (server: SqlServer, plan: Plan): Promise<S
   return model;
 };
 
-/** Counts rows for people who wait. */
+/** Returns a callback that adds up copied rows and reports the progress. */
 const openProgress = ({ report }: MigrateDeps, run: LeasedRun, total: number) => {
   let done = 0;
   return (rows: number): void => {
     done += rows;
-    // What the server's statistics say of its rows is about right.
+    // The total comes from the server's statistics and is only an estimate.
     const progress: Progress = { done, total: Math.max(total, done), unit: 'rows' };
     run.progress(progress);
     report?.(progress);
   };
 };
 
-/** Each over a connection of its own. */
+/** Number of tables copied concurrently, each over its own connection. */
 const tablesAtOnce = 2;
 
-/** `snapshot`: the one session through which all tables are read. */
+/**
+ * Copies all tables of the plan. If `snapshot` is given, they are read one at a time through that session.
+ */
 const copyTables = async (
   deps: MigrateDeps,
   { run, journal, target }: LeasedMigration,
@@ -86,7 +88,7 @@ const copyTables = async (
     ),
   };
   const changes = new Map<string, Changes>();
-  // The largest first: the last one to end should be a small one.
+  // Largest tables first, so that a large one does not finish alone at the end.
   const tables = plan.tables.toSorted((one, other) => rowsOf(other) - rowsOf(one));
   await mapSettled(tables, snapshot ? 1 : tablesAtOnce, async (table) => {
     const since = isTracked(table, sources.get(table.source)) ? version : null;
@@ -98,8 +100,8 @@ const copyTables = async (
 };
 
 /**
- * Runs the plan's transformations, all or none, and again after each copy. A file `….check.sql` is a query of rows that
- * must not be there.
+ * Runs the plan's transformations in one transaction, after every copy. A `….check.sql` file is an assertion:
+ * its query must return no rows.
  */
 const transform = (target: Target, files: readonly PlanSql[]): Promise<void> =>
   changeTarget(target, async (tx) => {
@@ -117,7 +119,7 @@ const transform = (target: Target, files: readonly PlanSql[]): Promise<void> =>
     }
   });
 
-/** In the interval ledger, the target has what the source had until the run began. */
+/** Records in the interval ledger that the target has the source's data up to the start of this run. */
 const noteWindow = async (
   tx: Tx,
   { runId, fence, at }: LeasedRun,
@@ -151,7 +153,10 @@ export class ConflictError extends ExpectedError {
   }
 }
 
-/** Puts back the constraints that were lifted, and runs the files that come after the rows, up to the first conflict. */
+/**
+ * Restores the dropped constraints and runs the post-load SQL files. Stops at the first constraint violation
+ * and returns it.
+ */
 const finishTarget = async (
   { run, target }: LeasedMigration,
   files: readonly PlanSql[],
@@ -171,10 +176,10 @@ const finishTarget = async (
 /** What a copy found in the source. */
 export type Copied = {
   readonly model: SourceModel;
-  /** Of change tracking, from before the first row was read. */
+  /** The change tracking version, taken before the first row was read. */
   readonly version: string | null;
   readonly counters: Counters;
-  /** For the tables of which only changed rows were read. */
+  /** The changed rows, by table, for tables that were copied incrementally. */
   readonly changes: ReadonlyMap<string, Changes>;
   readonly conflict: Conflict | undefined;
 };
@@ -205,7 +210,7 @@ export const copyAll = async (
   await stage('copy', 'to');
   await stage('transform', 'from');
   const conflict = await finishTarget(held, files.after);
-  // Only now: they advanced while rows were copied.
+  // Read after the copy, because identities and sequences advance while rows are copied.
   const counters = await readCounters(server, model);
   for (const { sql } of counterStatements(plan, counters))
     await changeTarget(target, (tx) => runFile(tx, 'identities and sequences', sql));
@@ -215,7 +220,10 @@ export const copyAll = async (
   return { model, version, counters, changes, conflict };
 };
 
-/** Removes staged objects that the journal does not know: of runs that died, and of ranges that were staged again. */
+/**
+ * Removes staged objects that the journal does not reference, left by crashed runs or by ranges that were
+ * staged again.
+ */
 const removeStrays = async ({ store, pool }: MigrateDeps, name: string): Promise<void> => {
   const journal = await readJournal(pool, name);
   const known = new Set(
@@ -225,10 +233,11 @@ const removeStrays = async ({ store, pool }: MigrateDeps, name: string): Promise
 };
 
 /**
- * Brings the target to what the source has: the first time everything, after an interruption the rest, later what has
- * changed since.
+ * Brings the target up to date with the source. The first run copies everything, a run after an interruption
+ * resumes, and later runs copy only changes.
  * @throws LeaseHeldError @throws FenceLostError @throws SourceUnavailableError
- * @throws ExpectedError for a source that has changed, a loss that nobody accepted, SQL that the target refuses
+ * @throws ExpectedError if the source's structure has changed, a loss was not accepted, or the target rejects
+ * the SQL
  */
 export const runMigration = (deps: MigrateDeps, request: MigrateRequest) =>
   withMigrationLease(deps, request, 'run', async (held) => {

@@ -8,7 +8,7 @@ import { type Span, sourceQuery } from './key-position.ts';
 export const unstorableRules = ({ columns }: PlanTable): Unstorable[] =>
   columns.map(({ unstorable = 'strip' }) => unstorable);
 
-/** A table of the source, or a part of it, as it is copied. */
+/** Streams a source table, or a span of it, as COPY text. */
 export const sourceText = (
   server: SqlServer,
   table: PlanTable,
@@ -20,7 +20,10 @@ export const sourceText = (
 ): AsyncGenerator<Buffer> =>
   server.read(sourceQuery(table, span), reading, { ...options, unstorable: unstorableRules(table) });
 
-/** The losses of a reading that begins with the table's columns, less those counted `before`. */
+/**
+ * Returns the losses by column of a query whose first columns are the table's, minus those already counted in
+ * `before`.
+ */
 export const lossesOf = (
   { columns }: PlanTable,
   { losses }: ReadProgress,

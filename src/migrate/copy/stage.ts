@@ -7,23 +7,23 @@ import { countRows } from '../text/blocks.ts';
 import { lastLineOf } from '../text/fields.ts';
 import type { Journal, StagedRange } from './journal.ts';
 
-/** Where a migration's staged text lies in the object store. */
+/** Returns the object store prefix of a migration's staged COPY text. */
 export const stagingPrefix = (migration: string): string => `migrate/${migration}/`;
 
 const newObjectKey = (migration: string, table: string): string =>
   `${stagingPrefix(migration)}${table.normalize('NFC').replace(/[^\p{L}\p{N}._-]/gu, '_')}/${newId('range', new Date())}.copy`;
 
-/** An object with rows as COPY text. */
+/** An object in the store that contains rows as COPY text. */
 export type StagedText = {
   readonly objectKey: string;
   readonly rows: number;
   readonly bytes: number;
   readonly sha256: string;
-  /** The last row; empty where there is none. */
+  /** The last row, or an empty string if there are no rows. */
   readonly lastLine: string;
 };
 
-/** Writes blocks of whole rows of a table into an object, and answers once the store has it. */
+/** Writes blocks of complete rows to a new object, and resolves once it is stored. */
 export const stageText = async (
   { store, journal }: { readonly store: Store; readonly journal: Journal },
   { source }: PlanTable,
@@ -45,7 +45,10 @@ export const stageText = async (
   return { objectKey, rows, bytes, sha256: sha256.digest('hex'), lastLine };
 };
 
-/** The text of ranges, as it was staged. @throws ExpectedError where the store gives another one */
+/**
+ * Streams the staged COPY text of ranges. @throws ExpectedError if an object's SHA-256 differs from the
+ * recorded one
+ */
 export async function* stagedText(store: Store, ...ranges: readonly StagedRange[]): AsyncGenerator<Buffer> {
   for (const { objectKey, sha256: expected } of ranges) {
     const sha256 = createHash('sha256');

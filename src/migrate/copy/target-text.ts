@@ -4,7 +4,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { type Span, targetQuery } from './key-position.ts';
 
-/** As in the staged text: other settings would print the same values differently. */
+/** Session settings that make PostgreSQL print values exactly as they appear in the staged text. */
 export const printSettings =
   "SET timezone = 'UTC'; SET datestyle = 'ISO'; SET extra_float_digits = 1; SET bytea_output = 'hex'";
 
@@ -18,11 +18,12 @@ export async function* textOf(pool: Pool, query: string): AsyncGenerator<Buffer>
     await client.query('RESET ALL');
     isRead = true;
   } finally {
-    // What is left of the answer would be taken for the next one's beginning.
+    // Destroys a connection whose response was not fully read, since the remainder would corrupt the next
+    // query.
     client.release(!isRead);
   }
 }
 
-/** A table of the target, or a part of it, in the order in which it was copied. */
+/** Streams a target table, or a span of it, as COPY text in key order. */
 export const targetText = (pool: Pool, table: PlanTable, span?: Span): AsyncGenerator<Buffer> =>
   textOf(pool, targetQuery(table, span));

@@ -18,18 +18,21 @@ import {
   targetCondition,
 } from './key-position.ts';
 
-// The target says itself what it has, in the transaction that brings it: no answer that is lost on the way, and no
-// process that dies, can make the journal and the target disagree.
+// Writes to the target database. The target records each range in the transaction that loads it, so neither a
+// lost response nor a crash can make the journal and the target disagree.
 
-/** `fence` has the token of the target's record, not that of the installation's lease. */
+/**
+ * The target database of a migration. `fence` holds the token of the target's own record, not that of the
+ * installation's lease.
+ */
 export type Target = { readonly pool: Pool; readonly migration: string; readonly fence: Fence };
 
 const lost = (fence: Fence): FenceLostError =>
   new FenceLostError(fence, 'another run is writing to the target');
 
 /**
- * Changes the target, unless another run has taken over. Names without a schema are in that of the migration, as they are
- * in `dbo` in T-SQL.
+ * Runs `work` in a target transaction, unless another run has taken over. Unqualified names resolve to the
+ * migration's schema, as they resolve to `dbo` in T-SQL.
  * @throws FenceLostError
  */
 export const changeTarget = <Result>(
@@ -46,7 +49,7 @@ export const changeTarget = <Result>(
     return work(tx);
   });
 
-/** SHA-256 of the ranges that the target has of a table, by number. */
+/** Returns the SHA-256 of each range of a table that is loaded in the target, by range number. */
 export const loadedRanges = async (
   { pool, migration }: Pick<Target, 'pool' | 'migration'>,
   { source }: PlanTable,
@@ -58,7 +61,7 @@ export const loadedRanges = async (
   return new Map(rows.map(({ number, sha256 }) => [number, sha256]));
 };
 
-/** A range with the rows that it stands for. */
+/** A staged range with its key span and its rows, ready to be loaded. */
 export type LoadableRange = {
   readonly range: StagedRange;
   readonly span: Span;
@@ -68,8 +71,9 @@ export type LoadableRange = {
 };
 
 /**
- * Puts ranges in the place of what the target has there, all or none: a value that is unique may have moved from one to
- * another. Where it moved while they were read, the constraint waits.
+ * Replaces the target's rows in these ranges in one transaction, since a unique value may have moved between
+ * ranges. If it moved while they were being read, the violated constraint is dropped until the copy ends and
+ * the load is retried.
  */
 export const loadRanges = async (
   target: Target,
@@ -84,20 +88,24 @@ export const loadRanges = async (
     if (!(error instanceof pg.DatabaseError)) throw error;
     const constraint = isConstraintViolation(error) ? error.constraint : undefined;
     const lifted = constraint === undefined ? 0 : await dropConstraints(target, plan, { table, constraint });
-    // Nothing to lift: a range that was loaded at the same time may have done it, or the two had waited for each other.
+    // If no constraint was dropped, retry once: a concurrent load may have dropped it already, or the two
+    // loads deadlocked.
     const isOver = isLastTry || (constraint === undefined && error.code !== deadlock);
     if (lifted === 0 && isOver) throw rejection(table, error);
     await loadRanges(target, plan, table, ranges, lifted === 0);
   }
 };
 
-/** Classes 22 and 23 are about the values, 42 about the table: the plan needs a change. */
+/**
+ * Converts errors that require a change to the plan into an ExpectedError: SQLSTATE classes 22 and 23
+ * (invalid values) and 42 (table definition).
+ */
 const rejection = ({ target }: PlanTable, error: pg.DatabaseError): Error =>
   /^(22|23|42)/.test(error.code ?? '')
     ? new ExpectedError(`Cannot load ${target}: PostgreSQL error: ${error.message}`, 1, { cause: error })
     : error;
 
-/** PostgreSQL ended one of two transactions that waited for each other. */
+/** PostgreSQL's SQLSTATE for a deadlock. */
 const deadlock = '40P01';
 
 const replaceRanges = (target: Target, table: PlanTable, ranges: readonly LoadableRange[]): Promise<void> =>
@@ -153,7 +161,10 @@ export const markForReload = (
     ),
   );
 
-/** Replaces the rows with these keys, which brings the target to `ranges`. False, with nothing changed, if a constraint objects. */
+/**
+ * Replaces the rows with these keys and records `ranges` as loaded. On a constraint violation, changes
+ * nothing and returns false.
+ */
 export const replaceRows = async (
   target: Target,
   table: PlanTable,
@@ -183,7 +194,7 @@ export const replaceRows = async (
 export const markUnstaged = (target: Target, table: PlanTable): Promise<unknown> =>
   markForReload(target, table, [2 ** 31 - 1]);
 
-/** Removes the target's notes of a table's ranges behind the number `last`, and keeps its rows. */
+/** Deletes the target's records of a table's ranges numbered above `last`, and keeps their rows. */
 export const clearLoaded = (target: Target, { source }: PlanTable, last: number): Promise<unknown> =>
   changeTarget(target, (tx) =>
     tx.query('DELETE FROM lastro_migrate.ranges WHERE migration = $1 AND source = $2 AND number > $3', [
@@ -193,7 +204,10 @@ export const clearLoaded = (target: Target, { source }: PlanTable, last: number)
     ]),
   );
 
-/** Removes what the target has behind a table's last range: rows that are to be read again, or are gone. */
+/**
+ * Deletes the target's rows after a table's last range; they will be read again or no longer exist in the
+ * source.
+ */
 export const trimTarget = async (
   target: Target,
   table: PlanTable,
@@ -211,7 +225,10 @@ export const trimTarget = async (
   });
 };
 
-/** Runs a file of the plan once. @throws ExpectedError where it was changed since it ran, or fails */
+/**
+ * Runs a SQL file of the plan, unless it has already run. @throws ExpectedError if it fails or was edited
+ * after it ran
+ */
 export const applyFile = async (target: Target, path: string, sql: string): Promise<void> =>
   changeTarget(target, async (tx) => {
     const sha256 = hash('sha256', sql, 'hex');
@@ -236,11 +253,11 @@ const noteFileIn = (tx: Tx, { migration }: Target, path: string, sha256: string)
     sha256,
   ]);
 
-/** Notes that the target has what a file makes. */
+/** Records a SQL file as applied to the target without running it. */
 export const noteFile = (target: Target, path: string, sql: string): Promise<unknown> =>
   changeTarget(target, (tx) => noteFileIn(tx, target, path, hash('sha256', sql, 'hex')));
 
-/** @throws ExpectedError with the line that PostgreSQL refuses */
+/** Runs a SQL file. @throws ExpectedError with the line that PostgreSQL rejects */
 export const runFile = async (tx: Tx, path: string, sql: string): Promise<void> => {
   try {
     await tx.query(sql);
@@ -271,7 +288,7 @@ export const dropConstraints = (
   { table, constraint }: { table: PlanTable; constraint?: string },
 ): Promise<number> =>
   changeTarget(target, async (tx) => {
-    // One after the other: a constraint that is gone can't be dropped again.
+    // Serialises concurrent callers, since a constraint cannot be dropped twice.
     await tx.query("SELECT pg_advisory_xact_lock(hashtext('lastro_migrate'))");
     const { rows } = await tx.query<{ drop: string; make: string }>(
       `SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname) AS drop,
@@ -294,10 +311,10 @@ export const dropConstraints = (
     return rows.length;
   });
 
-/** Puts one constraint back; false where none is left. @throws where rows contradict it */
+/** Recreates one dropped constraint, and returns false if none is left. @throws if rows violate it */
 export const restoreConstraint = (target: Target): Promise<boolean> =>
   changeTarget(target, async (tx) => {
-    // The last one first: a foreign key needs the unique one that it refers to.
+    // Restores in reverse order, because a foreign key needs the unique constraint that it references.
     const { rows } = await tx.query<{ sql: string }>(
       `DELETE FROM lastro_migrate.lifted WHERE number = (SELECT max(number) FROM lastro_migrate.lifted WHERE migration = $1)
        RETURNING sql`,
@@ -307,7 +324,7 @@ export const restoreConstraint = (target: Target): Promise<boolean> =>
     return rows.length > 0;
   });
 
-/** What the target still lacks of the plan's files and of its constraints. */
+/** Lists the dropped constraints that are not yet restored and the SQL files that are not yet applied. */
 export const unfinished = async (
   { pool, migration }: Pick<Target, 'pool' | 'migration'>,
   paths: readonly string[],

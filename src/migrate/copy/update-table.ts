@@ -20,10 +20,10 @@ import { addLosses, sourceText } from './source-text.ts';
 import { stagedText, stageText } from './stage.ts';
 import { clearLoaded, markLoaded, markUnstaged, replaceRows } from './target.ts';
 
-/** Changed rows are held in memory. Beyond these limits their ranges are read again instead. */
+/** Limits on the changed rows held in memory. Above them, the affected ranges are read again instead. */
 const maxChanges = { rows: 100_000, bytes: 256 << 20 };
 
-/** New rows usually go to the end, so the last range is split once it is twice its size. */
+/** Splits the last range once it exceeds twice the range size, since new rows are usually appended to it. */
 const splitLastRange = async (deps: CopyDeps, table: PlanTable): Promise<void> => {
   const { ranges } = await readTableJournal(deps.journal, table);
   const last = ranges.at(-1);
@@ -60,7 +60,8 @@ const applyChanges = async (
     );
     await deps.failpoint?.('staged');
     const isExtended = staged.rows > 0 && compare(placeOf(lastLine), range.upTo ?? []) > 0;
-    // What the replaced rows had lost is not known, so the journal's counts become upper bounds. The proof counts again.
+    // The losses of the replaced rows are unknown, so the journal's counts become upper bounds. Validation
+    // counts them again.
     const losses = addLosses(range.losses, patched.length === 0 ? changes.losses : {});
     const now = { ...range, ...staged, losses, upTo: isExtended ? placeOf(lastLine) : range.upTo };
     await recordRange(deps.journal, table, now);
@@ -101,7 +102,7 @@ const catchUp = async (
   }
   changed ??= new Set(await differingInSource(server, table, ranges));
   if (changed.size === 0) await loadMissing(deps, table);
-  // The last range has no end: it is read again, and may become several.
+  // The last range is unbounded, so it is copied again and may split into several.
   else
     await copyFrom(deps, server, table, {
       ranges,
@@ -122,9 +123,10 @@ const hasSameRows = async (
   (await hashRows(sourceText(server, table))).sha256;
 
 /**
- * Brings the target's table to what the source has at the call or later: all of it the first time, the rest after an
- * interruption, and later what has changed. It can be killed anywhere and called again. `version`: of the source's change
- * tracking, from before the call; null if the table is not tracked. Returns the changed rows if only those were read.
+ * Brings a target table up to date with the source as of this call or later: copies everything the first
+ * time, resumes after an interruption, and later copies only changes. Safe to kill at any point and call
+ * again. `version` is the source's change tracking version from before the call, or null if the table is not
+ * tracked. Returns the changed rows if only those were read.
  */
 export const updateTable = async (
   deps: CopyDeps,
@@ -140,7 +142,7 @@ export const updateTable = async (
     else await copyFrom(deps, server, table, { ranges, keep: 0 });
     return undefined;
   }
-  // What was read before an interruption may have changed since: `catchUp` finds that.
+  // Rows read before an interruption may have changed since; `catchUp` detects that.
   if (!complete) await copyFrom(deps, server, table, { ranges, keep: ranges.length });
   const journal = await readTableJournal(deps.journal, table);
   const changes = await catchUp(deps, server, table, version === null ? { ...journal, version } : journal);

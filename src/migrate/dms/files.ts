@@ -18,14 +18,17 @@ import type { PlanTable } from '../plan/plan-file.ts';
 import { alignToRows } from '../text/blocks.ts';
 import { csvRemedy, type Layout, LineError, lineWriter } from './rows.ts';
 
-// AWS DMS writes a table to S3 as `schema/table/LOAD00000001.csv`, with a hexadecimal counter, and what changes later as
-// `schema/table/20261224-1134010000.csv`, each row behind the letter I, U or D (its documentation, "Using Amazon S3 as a
-// target"). Parquet files have the same names and columns.
+// Reads the files of AWS DMS. DMS writes a table's full load to S3 as `schema/table/LOAD00000001.csv`, with a
+// hexadecimal counter, and later changes as `schema/table/20261224-1134010000.csv`, each row prefixed with I,
+// U or D (DMS documentation, "Using Amazon S3 as a target"). Parquet files have the same names and columns.
 
-/** Where AWS DMS has written, and what stands for NULL in its CSV. `folder`: for files that are being read. */
+/**
+ * The store that holds the AWS DMS files, and their CSV marker for NULL. `folder` is a local folder for
+ * temporary files.
+ */
 export type DmsFiles = { readonly store: Store; readonly nullMarker: string; readonly folder: string };
 
-/** The keys of a table's files: those of the full load, and those of changes in the order in which they happened. */
+/** The object keys of a table's full-load files, and of its change files in chronological order. */
 export type TableFiles = { readonly load: readonly string[]; readonly changes: readonly string[] };
 
 const prefixOf = ({ source }: PlanTable): string => `${source.replace('.', '/')}/`;
@@ -33,7 +36,8 @@ const prefixOf = ({ source }: PlanTable): string => `${source.replace('.', '/')}
 const filesOf = async ({ store }: DmsFiles, table: PlanTable): Promise<TableFiles> => {
   const found: string[] = [];
   for await (const { key } of store.list(prefixOf(table))) found.push(key);
-  // By the name of the file, which has its time: folders of date partitions may begin with the day or the month.
+  // Sorts by file name, which contains the timestamp; date partition folders may start with the day or the
+  // month.
   const named = (pattern: RegExp): string[] =>
     found.filter((key) => pattern.test(key)).sort((one, other) => (basename(one) < basename(other) ? -1 : 1));
   return {
@@ -69,7 +73,7 @@ class EncodingError extends Error {
 
 async function* requireUtf8(file: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let line = 1;
-  // A block ends with a line, and so never inside a character.
+  // Blocks end at a line break, so they never split a character.
   for await (const block of alignToRows(file)) {
     const isValid = isUtf8(block);
     for (let start = 0; start < block.length; line++) {
@@ -85,14 +89,17 @@ async function* requireUtf8(file: AsyncIterable<Buffer>): AsyncGenerator<Buffer>
 const linesOf = (file: Readable): AsyncIterable<string[]> =>
   pipeline(file, requireUtf8, parse({ bom: true, relax_column_count: true }), () => {});
 
-/** The same of a Parquet file, by way of CSV: DuckDB prints decimals to the last digit, and says so where it fails. */
+/**
+ * Yields the fields of each row of a Parquet file, converted through CSV by DuckDB, which prints decimals
+ * exactly and reports failures.
+ */
 async function* linesOfParquet(file: Readable, folder: string, nullMarker: string): AsyncGenerator<string[]> {
   const session = await openDuckDb({ temporaryParent: folder });
   try {
     const [parquet, csv] = [join(session.folder, 'file.parquet'), join(session.folder, 'file.csv')];
     await finished(file, createWriteStream(parquet));
     const rows = `FROM read_parquet(${quoteText(parquet)})`;
-    // DuckDB's message may quote a value.
+    // Replaces DuckDB's error message, which may quote a value.
     const unreadable = (): never => {
       throw new LineError('it is not a readable Parquet file. Copy it again, or reload the table in DMS');
     };
@@ -101,7 +108,7 @@ async function* linesOfParquet(file: Readable, folder: string, nullMarker: strin
       const name = quoteName(String(column_name));
       return column_type === 'BLOB' ? `hex(${name}) AS ${name}` : name;
     });
-    // Changes are in the order in which they happened.
+    // Changes must stay in chronological order.
     await session.connection.run('SET preserve_insertion_order = true');
     await session.connection
       .run(
@@ -114,7 +121,10 @@ async function* linesOfParquet(file: Readable, folder: string, nullMarker: strin
   }
 }
 
-/** Where the reading of a file stands. `starts`: the line of each row that does not begin right after the line of the one before. */
+/**
+ * The read position in a file. `starts` maps a row to its line number if it does not start on the line after
+ * the previous row's first line.
+ */
 type Position = { line: number; rows: number; readonly starts: [row: number, line: number][] };
 
 async function* copyTextOf(
@@ -143,7 +153,10 @@ async function* copyTextOf(
   if (text !== '') yield Buffer.from(text);
 }
 
-/** The line and the words for a fault of a file; undefined for any other error. The libraries' own messages quote values. */
+/**
+ * Returns the line number and a message for an error in a file's content, or undefined for any other error.
+ * The libraries' own messages are not used because they quote values.
+ */
 const faultOf = (
   error: unknown,
   { table }: Layout,
@@ -167,7 +180,8 @@ const faultOf = (
 };
 
 /**
- * Feeds a file to a `COPY … FROM STDIN` of the plan's columns, after I, U or D if `isChange`.
+ * Streams a file into a `COPY … FROM STDIN` of the plan's columns, preceded by the operation (I, U or D) if
+ * `isChange`.
  * @throws ExpectedError with the file, the line and the remedy, if it cannot be read without loss
  */
 export const copyFile = async (

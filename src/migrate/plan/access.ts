@@ -3,8 +3,8 @@ import { type Finding, refused } from './finding.ts';
 import { byName, type SourceModel, type SourceTable } from './model.ts';
 import type { Plan, PlanTable } from './plan-file.ts';
 
-// SQL Server hides definitions, masks values and filters rows without an error. What is not visible must never be taken
-// for absent, so every command checks this before it reads.
+// SQL Server hides definitions, masks values and filters rows without an error. Hidden data must never be
+// mistaken for absent data, so every command checks the login's access before it reads.
 
 const hiddenDefinitions = ({ database }: SourceModel): Finding =>
   refused(
@@ -58,7 +58,7 @@ const tableFindings = (
   return findings;
 };
 
-/** What the login cannot see of the objects in a plan. */
+/** Returns a finding for each part of a plan's objects that the login cannot see. */
 export const accessFindings = (plan: Plan, model: SourceModel): Finding[] => {
   const [tables, views] = [byName(model.tables), byName(model.views)];
   const isHidden =
@@ -75,7 +75,10 @@ export const accessFindings = (plan: Plan, model: SourceModel): Finding[] => {
   ];
 };
 
-/** @throws ExpectedError for each of these findings. Only row-level security can be accepted. */
+/**
+ * Requires that no access finding is open; only row-level security can be accepted. @throws ExpectedError
+ * listing the open findings
+ */
 export const requireNone = (findings: readonly Finding[], { accepted }: Pick<Plan, 'accepted'>): void => {
   const open = findings.filter(
     ({ id }) => !(id.startsWith('row-security:') && accepted.some(({ finding }) => finding === id)),

@@ -8,7 +8,10 @@ import { hasHundredNanoseconds, partsOf, targetType } from './types.ts';
 const baseTypeOf = (column: string): string =>
   `CONVERT(nvarchar(128), SQL_VARIANT_PROPERTY(${column}, 'BaseType'))`;
 
-/** The default style of CONVERT drops seconds, digits and bytes, so each base type has one that keeps them. */
+/**
+ * Builds T-SQL that converts a `sql_variant` to text. CONVERT's default style drops seconds, digits and
+ * bytes, so each base type uses a style that keeps them.
+ */
 const variantText = (column: string): string => {
   const styled = (type: string, style: number): string =>
     `CONVERT(nvarchar(max), CONVERT(${type}, ${column}), ${style})`;
@@ -20,7 +23,8 @@ const variantText = (column: string): string => {
       ]),
     ),
     ...{ money: styled('money', 2), smallmoney: styled('money', 2), real: styled('float', 2) },
-    // Style 3 has all 17 digits. Servers before 2016 take it for the default style; their best is 16 digits.
+    // Style 3 prints all 17 digits. Servers before 2016 treat it as the default style, and can print at most
+    // 16 digits.
     float: `CASE WHEN CONVERT(float, ${styled('float', 3)}) = CONVERT(float, ${column}) THEN ${styled('float', 3)} ELSE ${styled('float', 2)} END`,
     ...{ binary: styled('varbinary(8000)', 1), varbinary: styled('varbinary(8000)', 1) },
   };
@@ -44,7 +48,10 @@ const srid = (column: string) => ({
   targetType: 'integer',
 });
 
-/** What the value alone would lose, as a second column. */
+/**
+ * Companion columns, by source type. Each stores what the converted value alone would lose: the UTC offset,
+ * base type or SRID.
+ */
 const companions: Readonly<Record<string, (column: string) => Omit<PlanColumn, 'source'>>> = {
   datetimeoffset: (column) => ({
     type: 'int',
@@ -106,7 +113,7 @@ export const bigintColumns = (tables: readonly SourceTable[]): Set<string> => {
     ),
     ({ parent }) => parent,
   );
-  // A Set's iteration includes what is added meanwhile.
+  // Iterating a Set also visits entries added during the loop, so references are followed transitively.
   for (const parent of found) for (const { child } of references.get(parent) ?? []) found.add(child);
   return found;
 };
@@ -123,7 +130,7 @@ export const keepsCollation = (table: SourceTable, column: SourceColumn, choice:
       ({ kind, columns }) => kind !== 'index' && columns.some(({ name }) => name === column.name),
     ));
 
-/** A column as expressions see it. `prefix` qualifies it. */
+/** Describes a column for use in translated expressions. `prefix` qualifies its name. */
 export const typedColumn = (
   column: SourceColumn,
   [own, companion]: readonly PlanColumn[],

@@ -16,14 +16,14 @@ import { designTable, type TableDesign } from './tables.ts';
 import { designViews, type ViewDesign } from './views.ts';
 
 export type DesignOptions = Selection & {
-  /** Of the migration, and of its schema in the target. */
+  /** Name of the migration and of its schema in the target. */
   readonly name: string;
   readonly collation?: CollationChoice | undefined;
   /** The IANA time zone of the source's host. Default: its current offset from UTC. */
   readonly timeZone?: string | undefined;
 };
 
-/** A drafted migration: the plan, and what becomes of every object of the source. */
+/** A draft migration: the plan, and how every source object is handled. */
 export type Design = {
   readonly options: DesignOptions;
   readonly environment: Environment;
@@ -37,7 +37,7 @@ export type Design = {
   readonly readsClock: boolean;
 };
 
-/** `-03:00` for -180 minutes. */
+/** Formats a UTC offset: -180 minutes becomes `-03:00`. */
 export const offsetText = (minutes: number): string => {
   const two = (value: number): string => String(value).padStart(2, '0');
   return `${minutes < 0 ? '-' : '+'}${two(Math.trunc(Math.abs(minutes) / 60))}:${two(Math.abs(minutes) % 60)}`;
@@ -46,11 +46,11 @@ export const offsetText = (minutes: number): string => {
 const currentOffset = (timeZone: string): string => {
   try {
     const parts = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }).formatToParts();
-    // PostgreSQL reads the sign of a numeric zone the other way round, so only names are accepted.
+    // PostgreSQL inverts the sign of a numeric time zone, so only names are accepted.
     if (/^[A-Za-z]/.test(timeZone))
       return parts.find(({ type }) => type === 'timeZoneName')?.value.slice(3) || '+00:00';
   } catch {
-    // Reported below.
+    // An invalid time zone is reported by the error below.
   }
   throw new ExpectedError(`--time-zone: expected a name such as America/Sao_Paulo, found ${timeZone}`);
 };

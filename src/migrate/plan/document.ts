@@ -2,7 +2,7 @@ import type { Design } from './design.ts';
 import type { SourceModel, SourceTable } from './model.ts';
 import type { PlanTable } from './plan-file.ts';
 
-/** Mermaid takes letters, digits and `_` in names. */
+/** Converts a name to a Mermaid identifier, which allows only letters, digits and `_`. */
 const identifier = (name: string): string => name.replace(/[^\p{L}\p{N}_]/gu, '_');
 
 const diagram = (tables: readonly SourceTable[]): string => {
@@ -47,7 +47,7 @@ About ${source.rows} rows.
 ${rows.join('\n')}`;
 };
 
-/** The logical model as a diagram, and the physical one of both sides, table by table. */
+/** Renders `model.md`: an entity-relationship diagram, and the source and target columns of each table. */
 export const modelDocument = ({ plan, tables: designs, items }: Design, model: SourceModel): string => {
   const tables = designs.map(({ table, source }) => tableText(table, source));
   const views = plan.views.map(({ source, target }) => `- ${source} → \`${target}\``);

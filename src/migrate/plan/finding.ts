@@ -9,7 +9,7 @@ export type Finding = {
   readonly words: string;
   /** How many values are affected, if they were counted. */
   readonly values?: number;
-  /** T-SQL that shows them. */
+  /** T-SQL query that lists the affected rows. */
   readonly sql?: string;
   readonly advice: string;
 };
@@ -28,9 +28,9 @@ export const refused = (id: string, words: string, advice: string): Finding => (
   advice,
 });
 
-/** An object of the source and what becomes of it. */
+/** A source object and whether it is migrated, needs manual work or is left behind. */
 export type Item = {
-  /** `table`, `default`, `check`, `index`, `procedure` … */
+  /** The object type, such as `table`, `default`, `check`, `index` or `procedure`. */
   readonly kind: string;
   readonly name: string;
   readonly status: 'moved' | 'manual' | 'left-behind';

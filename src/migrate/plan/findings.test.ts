@@ -11,7 +11,7 @@ it('refuses names that would be one in PostgreSQL, and says which', () => {
   expect(refused(`${long} entrada`, `${long} entrega`)).toEqual([
     expect.stringContaining(`${long} entrada and ${long} entrega would have one name`),
   ]);
-  // The 63rd byte is the first half of a letter, which goes with the other half.
+  // The 63rd byte is the first half of a two-byte letter, so the whole letter is truncated.
   const [one, other] = ['é', 'ā'].map((letter) => 'a'.repeat(62) + letter);
   expect(refused(String(one), String(other))).toHaveLength(1);
   expect(refused('Valor Pago', 'ValorPago', 'valor_pago')).toHaveLength(1);

@@ -41,11 +41,11 @@ const structureOf = (object: SourceTable | SourceView): object => {
 const hashOf = (value: object): string =>
   hash('sha256', canonicalJson(JSON.parse(JSON.stringify(value))), 'hex');
 
-/** Changes with the structure of these tables and views, not with their rows. */
+/** Hashes the structure of these tables and views. Row data does not affect the hash. */
 export const modelHash = ({ tables, views }: Pick<SourceModel, 'tables' | 'views'>): string =>
   `sha256:${hashOf({ tables: tables.map(structureOf), views: views.map(structureOf) })}`;
 
-/** The same for one table or view. */
+/** Hashes the structure of one table or view. */
 export const objectHash = (object: SourceTable | SourceView): string =>
   hashOf(structureOf(object)).slice(0, 16);
 

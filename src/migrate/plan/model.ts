@@ -8,7 +8,7 @@ export type SourceModel = {
   readonly tables: readonly SourceTable[];
   readonly views: readonly SourceView[];
   readonly sequences: readonly SourceSequence[];
-  /** What is never moved, by kind: `procedures`, `functions`, `synonyms` … */
+  /** Names of the objects that are never migrated, by kind: `procedures`, `functions`, `synonyms` … */
   readonly others: Readonly<Record<string, readonly string[]>>;
 };
 
@@ -17,9 +17,9 @@ export type SourceState = {
   /** A readable secondary, a standby or a database snapshot: it may lag behind its primary, and has no change tracking. */
   readonly isReplica: boolean;
   readonly allowsSnapshots: boolean;
-  /** 130 is that of SQL Server 2016. */
+  /** The database's compatibility level; 130 is SQL Server 2016. */
   readonly compatibilityLevel?: number;
-  /** Of the server's clock right now, in minutes. */
+  /** Current UTC offset of the server's clock, in minutes. */
   readonly utcOffset: number;
 };
 
@@ -28,20 +28,23 @@ export type SourceAccess = { readonly seesDefinitions: boolean; readonly unmasks
 
 export type SourceColumn = {
   readonly name: string;
-  /** With its length or digits; an alias type as its base type: `decimal(28,13)`, `nvarchar(max)`. */
+  /**
+   * The type with its length or precision, such as `decimal(28,13)` or `nvarchar(max)`. An alias type is
+   * resolved to its base type.
+   */
   readonly type: string;
   readonly nullable: boolean;
   readonly collation: string | null;
-  /** Integers as text: they may have 38 digits. */
+  /** Identity seed and increment, as text because they may have 38 digits. */
   readonly identity: { readonly seed: string; readonly increment: string } | null;
   /** The T-SQL of a computed column. */
   readonly computed: string | null;
   readonly default: string | null;
   readonly isPersisted?: boolean;
-  /** Created under SET ANSI_PADDING OFF. */
+  /** Whether the column was created under SET ANSI_PADDING OFF. */
   readonly isUnpadded?: boolean;
   readonly isMasked?: boolean;
-  /** With Always Encrypted. */
+  /** Whether the column uses Always Encrypted. */
   readonly isEncrypted?: boolean;
   /** The start or end of a temporal table's period, which the server sets. */
   readonly isPeriod?: boolean;
@@ -54,7 +57,7 @@ export type SourceIndex = {
   readonly included: readonly string[];
   /** The T-SQL of a filtered index. */
   readonly filter: string | null;
-  /** Undefined for an ordinary index. */
+  /** The special index type; undefined for an ordinary index. */
   readonly method?: 'columnstore' | 'XML' | 'spatial' | undefined;
   /** Partitioning columns that the catalog lists, though they are not in the key. */
   readonly partitionedBy?: readonly string[];
@@ -87,7 +90,7 @@ export type SourceCheck = {
 export type SourceTable = {
   readonly schema: string;
   readonly name: string;
-  /** An estimate from the server's statistics. */
+  /** Estimated row count, from the server's statistics. */
   readonly rows: number;
   readonly columns: readonly SourceColumn[];
   readonly indexes: readonly SourceIndex[];
@@ -98,13 +101,13 @@ export type SourceTable = {
     readonly definition: string;
     readonly isDisabled?: boolean;
   }[];
-  /** Its role in system versioning. */
+  /** The table's role in system versioning, if it is a temporal table. */
   readonly temporal?: 'current' | 'history' | undefined;
-  /** `denied`: enabled, but the login lacks VIEW CHANGE TRACKING. */
+  /** Change tracking status. `denied` means that it is enabled, but the login lacks VIEW CHANGE TRACKING. */
   readonly tracking?: 'on' | 'denied' | undefined;
   /** The enabled security policy that filters its rows. */
   readonly filteredBy?: string | undefined;
-  /** It cannot be read in a session under snapshot isolation (error 41332). */
+  /** Whether the table is memory-optimized, and so cannot be read under snapshot isolation (error 41332). */
   readonly isMemoryOptimized?: boolean;
   /** The login lacks SELECT. */
   readonly isUnreadable?: boolean;
@@ -118,21 +121,21 @@ export type SourceView = {
   readonly columns: readonly SourceColumn[];
   /** The whole CREATE VIEW; null if the view is encrypted. */
   readonly definition: string | null;
-  /** Created under SET ANSI_NULLS OFF. */
+  /** Whether the view was created under SET ANSI_NULLS OFF. */
   readonly equatesNulls?: boolean;
   readonly isUnreadable?: boolean;
 };
 
-/** Numbers are integers as text. */
+/** A sequence of the source. Its numbers are integers stored as text. */
 export type SourceSequence = Readonly<
   Record<'schema' | 'name' | 'type' | 'start' | 'increment' | 'min' | 'max' | 'current', string>
 > & {
   readonly cycles: boolean;
-  /** False if `current` is still to be returned. */
+  /** False if the sequence has not yet returned `current`. */
   readonly isUsed: boolean;
 };
 
-/** `dbo.Parcela` */
+/** Returns the schema-qualified name, such as `dbo.Parcela`. */
 export const nameOf = ({ schema, name }: { readonly schema: string; readonly name: string }): string =>
   `${schema}.${name}`;
 
@@ -140,6 +143,6 @@ export const nameOf = ({ schema, name }: { readonly schema: string; readonly nam
 export const parentOf = ({ references }: SourceForeignKey): string =>
   `${references.schema}.${references.table}`;
 
-/** Tables or views by their names. */
+/** Indexes tables or views by schema-qualified name. */
 export const byName = <Item extends SourceTable | SourceView>(items: readonly Item[]): Map<string, Item> =>
   new Map(items.map((item) => [nameOf(item), item]));

@@ -4,8 +4,8 @@ import { StringDecoder } from 'node:string_decoder';
 export const maxNameBytes = 63;
 
 /**
- * A name that need not be quoted: lower case, and `_` for whatever is no letter or digit. `FundoComum` → `fundocomum`,
- * `Percentual Mensal` → `percentual_mensal`.
+ * Converts a source name to one that needs no quoting: lower case, with `_` replacing anything but letters
+ * and digits. `FundoComum` → `fundocomum`, `Percentual Mensal` → `percentual_mensal`.
  */
 export const targetName = (name: string): string => {
   const plain = name
@@ -26,16 +26,18 @@ export const targetPath = (
   { schema, name }: { readonly schema: string; readonly name: string },
 ): string => `${schema === 'dbo' ? plan : `${plan}_${targetName(schema)}`}.${targetName(name)}`;
 
-/** A name in PostgreSQL's SQL: always quoted, so that reserved words (`order`, `user`) are names as well. */
+/**
+ * Quotes a PostgreSQL identifier. Names are always quoted, so that reserved words (`order`, `user`) work too.
+ */
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** `schema.table`, quoted part by part. */
 export const quotedPath = (path: string): string => path.split('.').map(quoted).join('.');
 
-/** A name in T-SQL. */
+/** Quotes a T-SQL identifier in brackets. */
 export const bracketed = (name: string): string => `[${name.replaceAll(']', ']]')}]`;
 
-/** `dbo.Parcela` in T-SQL: the schema ends at the first dot. */
+/** Quotes a qualified name such as `dbo.Parcela` for T-SQL. The schema ends at the first dot. */
 export const bracketedPath = (path: string): string => {
   const dot = path.indexOf('.');
   return `${bracketed(path.slice(0, dot))}.${bracketed(path.slice(dot + 1))}`;

@@ -7,29 +7,29 @@ import { messageOf } from '../../shared/errors.ts';
 const planColumn = z.strictObject({
   /** Name in the source. */
   source: z.string(),
-  /** With its length or digits, as the source has it. */
+  /** Source type, with its length or precision. */
   type: z.string(),
   /** T-SQL that is read in place of the column. */
   read: z.string().optional(),
   target: z.string(),
   targetType: z.string(),
-  /** What becomes of U+0000 and halves of surrogate pairs, which PostgreSQL can't hold. */
+  /** How to handle U+0000 and unpaired surrogates, which PostgreSQL cannot store. */
   unstorable: z.enum(['strip', 'escape']).optional(),
 });
 
 const planTable = z.strictObject({
-  /** `dbo.Parcela` */
+  /** Qualified source name, such as `dbo.Parcela`. */
   source: z.string(),
-  /** `consorcio.parcela` */
+  /** Qualified target name, such as `consorcio.parcela`. */
   target: z.string(),
   /** Hash of its structure in the source when the plan was made. */
   model: z.string().optional(),
   /** Target columns that identify a row and order the copy. Empty if there are none. */
   key: z.array(z.string()),
   columns: z.array(planColumn).min(1),
-  /** Columns that both databases compute, compared apart. */
+  /** Computed columns. Both databases compute them, and they are compared separately. */
   computed: z.array(planColumn).default([]),
-  /** Target column whose next value is taken over. */
+  /** The target's identity column, which continues from the source's next value. */
   identity: z.string().optional(),
 });
 
@@ -38,14 +38,17 @@ const planView = z.strictObject({
   target: z.string(),
   model: z.string().optional(),
   columns: z.array(planColumn).min(1),
-  /** It was not translated. If the target has no such view, the certificate lists it as left behind. */
+  /**
+   * True if the view could not be translated. If the target has no such view, the certificate lists it as
+   * left behind.
+   */
   manual: z.boolean().optional(),
-  /** False: its rows are not compared, and the certificate says so. */
+  /** If false, the view's rows are not compared, and the certificate says so. */
   compare: z.boolean().optional(),
 });
 
 const acceptedLoss = z.strictObject({
-  /** As `assess` names it: `cut:dbo.Cota.VendidaEm`. */
+  /** The finding id as `assess` reports it, such as `cut:dbo.Cota.VendidaEm`. */
   finding: z.string(),
   by: z.string().min(2),
   reason: z.string().min(2),

@@ -2,7 +2,10 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readTextFile } from '../../platform/files/text-file.ts';
 
-/** The files that `plan` writes to `ddl/`, in the order in which they run. What would slow the load comes after it. */
+/**
+ * The files that `plan` writes to `ddl/`, in execution order. Keys and indexes would slow the load, so they
+ * are created after it.
+ */
 export const ddlFiles = {
   tables: 'ddl/10-tables.sql',
   keys: 'ddl/20-keys.sql',
@@ -17,7 +20,7 @@ const sqlOf = async (folder: string, name: string): Promise<PlanSql[]> => {
     if (error.code === 'ENOENT') return [];
     throw error;
   });
-  // `1000-…` runs after `990-…`.
+  // View files sort numerically, so that `1000-…` runs after `990-…`.
   const order = (file: string): string =>
     name === 'views' ? file.replace(/^\d+/, (digits) => digits.padStart(9, '0')) : file;
   const files = names
@@ -32,7 +35,7 @@ const sqlOf = async (folder: string, name: string): Promise<PlanSql[]> => {
 };
 
 export type PlanFiles = {
-  /** What must be there before rows come: numbered below the keys. */
+  /** Files that run before the rows are loaded: those numbered below the keys file. */
   readonly before: readonly PlanSql[];
   readonly after: readonly PlanSql[];
   readonly transform: readonly PlanSql[];
@@ -42,7 +45,8 @@ export type PlanFiles = {
 export const readPlanFiles = async (folder: string): Promise<PlanFiles> => {
   const ddl = await sqlOf(folder, 'ddl');
   const isBefore = ({ path }: PlanSql): boolean => path < 'ddl/20';
-  // A view that is still to be written must not be recorded as created.
+  // Skips files that contain only comments: a view that is still to be written must not be recorded as
+  // created.
   const views = (await sqlOf(folder, 'views')).filter(({ sql }) => /^\s*(?!--)\S/m.test(sql));
   return {
     before: ddl.filter(isBefore),

@@ -19,8 +19,9 @@ const matches = (object: SourceTable | SourceView, pattern: string): boolean => 
 };
 
 /**
- * The tables that move, and the views that may. `include` names tables; views follow the tables they read.
- * @throws ExpectedError for a pattern that matches nothing, and if no table is left
+ * Selects the tables to migrate and the candidate views. `include` applies to tables only; a view is migrated
+ * if the tables it reads are.
+ * @throws ExpectedError if a pattern matches nothing or no table is left
  */
 export const selectObjects = (
   model: SourceModel,

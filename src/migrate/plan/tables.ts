@@ -25,7 +25,7 @@ import { ddlFiles } from './plan-folder.ts';
 export type Drafting = {
   readonly environment: Environment;
   readonly collation: CollationChoice;
-  /** See `bigintColumns`. */
+  /** Decimal columns that become `bigint`; see `bigintColumns`. */
   readonly bigints: ReadonlySet<string>;
 };
 
@@ -42,11 +42,11 @@ export type Translation = {
 export type TableDesign = {
   readonly source: SourceTable;
   readonly table: PlanTable;
-  /** The columns that the target has, as expressions see them. */
+  /** Returns the target's columns for use in translated expressions, qualified with `prefix`. */
   readonly columns: (prefix: string) => OutputColumn[];
   readonly items: Item[];
   readonly translations: Translation[];
-  /** Filled by `translateFor`. */
+  /** The kinds of non-determinism in the table's expressions, collected by `translateFor`. */
   readonly volatility: Set<Volatility>;
 };
 
@@ -77,7 +77,7 @@ export const translateFor = (
   return result;
 };
 
-/** An object whose expression has no translation. */
+/** Builds the inventory item for an object whose expression cannot be translated and needs manual work. */
 export const manualItem = (
   { kind, name, definition }: Translation,
   error: Error,
@@ -91,7 +91,10 @@ export const manualItem = (
   ),
 });
 
-/** A sequence of PostgreSQL does not go below 1, or above -1 if it counts down, unless it is allowed to. */
+/**
+ * Builds the identity clause. By default a PostgreSQL sequence cannot go below 1 (or above -1 if descending),
+ * so the bound is widened to the seed if needed.
+ */
 export const identitySql = ({ seed, increment }: { seed: string; increment: string }): string => {
   const isDown = increment.startsWith('-');
   const isBeyond = isDown ? BigInt(seed) > -1n : BigInt(seed) < 1n;

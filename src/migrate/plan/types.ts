@@ -1,4 +1,7 @@
-/** A type of T-SQL in its parts: `decimal(28,13)` → decimal, [28, 13]. `max` is an argument like others. */
+/**
+ * Splits a T-SQL type into name and arguments: `decimal(28,13)` → decimal, [28, 13]. `max` is an ordinary
+ * argument.
+ */
 export const partsOf = (type: string): { name: string; args: string[] } => {
   const [, name = type, args] = /^\s*([\w ]+?)\s*(?:\(([^)]*)\))?\s*$/.exec(type) ?? [];
   return {
@@ -28,17 +31,18 @@ const plain: Readonly<Record<string, string>> = {
   timestamp: 'bytea',
   text: 'text',
   ntext: 'text',
-  // SQL Server has parsed it: spaces and prolog are its own, and PostgreSQL's type would change them again.
+  // Stored as text: SQL Server has already normalised whitespace and prolog, and PostgreSQL's `xml` type
+  // would change them again.
   xml: 'text',
   sysname: 'varchar(128)',
 };
 
-/** A scale of 0 to 6; the seventh digit of a second is lost. */
+/** Returns the fractional-second precision, capped at PostgreSQL's 6 digits; a seventh digit is lost. */
 const seconds = (args: readonly string[]): number => Math.min(6, Number(args[0] ?? 7));
 
 /**
- * The type of PostgreSQL that holds every value of a type of SQL Server, or the most of it. Undefined: there is none, and
- * the column must be converted in the query.
+ * Returns the PostgreSQL type that stores a SQL Server type exactly or with the least loss. Returns undefined
+ * if there is none; the column must then be converted in the query.
  */
 export const targetType = (type: string): string | undefined => {
   const { name, args } = partsOf(type);

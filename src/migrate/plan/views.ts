@@ -15,11 +15,11 @@ export type ViewInput = { readonly object: SourceTable | SourceView; readonly re
 
 export type ViewDesign = {
   readonly item: Item;
-  /** Undefined if it is left behind. */
+  /** The view's entry in the plan; undefined if it is left behind. */
   readonly view?: PlanView;
-  /** Its file in the plan. */
+  /** The view's SQL file in the plan folder. */
   readonly file?: { readonly path: string; readonly text: string };
-  /** Undefined unless it was translated. */
+  /** The relation through which other views read this one; undefined unless it was translated. */
   readonly relation?: Relation;
   readonly translated?: { readonly source: SourceView; readonly inputs: readonly ViewInput[] };
   readonly volatility: ReadonlySet<Volatility>;
@@ -30,13 +30,19 @@ type Translated = TranslatedQuery & {
   readonly inputs: readonly ViewInput[];
 };
 
-/** The catalog does not say that a view's `char` column comes from a table's unpadded one. */
+/**
+ * Changes a view's `char` column to `varchar` if it comes from an unpadded table column, which the catalog
+ * does not report.
+ */
 const refined = (column: SourceColumn, found: string | undefined): SourceColumn =>
   column.type.startsWith('char') && found?.startsWith('varchar')
     ? { ...column, type: `var${column.type}` }
     : column;
 
-/** The catalog's columns must be those of the query, each with its companion. */
+/**
+ * Checks that the view's columns in the catalog match those of the translated query, including companion
+ * columns.
+ */
 const requireSameColumns = (view: SourceView, { columns }: TranslatedQuery): void => {
   if (columns.length !== view.columns.length)
     unsupported('a view whose columns are out of date (see sp_refreshview)');

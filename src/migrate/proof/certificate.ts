@@ -21,7 +21,7 @@ const certificateShape = z.object({
     server: z.string(),
     database: z.string(),
     collation: z.string(),
-    /** SHA-256 of its tables, columns, keys and views. */
+    /** SHA-256 of the source's tables, columns, keys and views. */
     model: z.string(),
   }),
   target: z.object({ address: z.string(), server: z.string() }),
@@ -31,12 +31,12 @@ const certificateShape = z.object({
       target: z.string(),
       rows: z.int().nonnegative(),
       bytes: z.int().nonnegative(),
-      /** See `rootOf`. */
+      /** Hash of the table's content; see `rootOf`. */
       root: z.string(),
       columns: z.array(
         z.object({ source: z.string(), type: z.string(), target: z.string(), targetType: z.string() }),
       ),
-      /** What both databases counted and added up themselves. */
+      /** Control totals: the counts and sums that each database computed independently. */
       witnesses: z.array(witness),
     }),
   ),
@@ -48,7 +48,7 @@ const certificateShape = z.object({
     keys: z.int(),
     foreignKeys: z.int(),
     checks: z.int(),
-    /** Not checked for every row, as in the source. */
+    /** Constraints that are not validated against existing rows, as in the source. */
     notValidated: z.array(z.string()),
   }),
   identities: z.array(z.object({ column: z.string(), next: z.string() })),
@@ -67,13 +67,13 @@ const certificateShape = z.object({
     .nullable(),
 });
 
-/** What is signed of a migration: anyone can check it with the public keys alone. */
+/** The signed content of a migration certificate. Anyone can verify it with the public keys alone. */
 export type Certificate = z.output<typeof certificateShape>;
 
 export const signCertificate = (keys: SigningKeys, certificate: Certificate): Promise<string> =>
   signJws({ keys, type: certificateType }, canonicalJson(certificate));
 
-/** @returns the certificate, or why it can't be trusted */
+/** Verifies a certificate. @returns the certificate, or the reason why it cannot be trusted */
 export const readCertificate = async (jwks: PublicJwks, jws: string): Promise<Certificate | string> => {
   const verified = await verifyJws({ jwks, type: certificateType }, jws);
   if (!verified.valid) return verified.message;
@@ -81,6 +81,6 @@ export const readCertificate = async (jwks: PublicJwks, jws: string): Promise<Ce
   return parsed.success ? parsed.data : 'the signed content is not a migration certificate';
 };
 
-/** What a certificate says that we keep ourselves, without a look at its signature. */
+/** Decodes a certificate from Lastro's own storage, without verifying its signature. */
 export const certificateIn = (jws: string): Certificate =>
   certificateShape.parse(JSON.parse(Buffer.from(jws.split('.')[1] ?? '', 'base64url').toString()));

@@ -6,21 +6,28 @@ import { partsOf } from '../plan/types.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import type { Rows } from './rows.ts';
 
-// A witness that shares no code with the copy: both databases count and add up the same columns themselves. A decoder
-// that is wrong would be wrong twice in the same way, and its texts would agree.
+// Control totals, a check that shares no code with the copy: each database counts and sums the same columns
+// itself. Comparing COPY text would miss a decoder bug, because the copy and the comparison would make the
+// same mistake.
 
 type Sums = {
   readonly source: string;
   readonly target: string;
-  /** Another right answer. */
+  /** An alternative target expression whose result also counts as a match. */
   readonly or?: string;
 };
 
-/** Units of UTF-16, which is what SQL Server counts, unless the collation knows characters beyond U+FFFF. */
+/**
+ * Builds SQL for a string's length in UTF-16 code units, which is what SQL Server counts unless the collation
+ * supports characters beyond U+FFFF.
+ */
 const units = (name: string): string =>
   `length(${name}) + CASE WHEN octet_length(${name}) > length(${name}) THEN regexp_count(${name} COLLATE "C", '[\\U00010000-\\U0010FFFF]') ELSE 0 END`;
 
-/** What both sides add up of a column; undefined: its values are only counted. */
+/**
+ * Returns the expressions with which each database sums a column, or undefined if its values are only
+ * counted.
+ */
 const sumsOf = ({ source, target, type, read, unstorable }: PlanColumn): Sums | undefined => {
   const [own, other] = [bracketed(source), quoted(target)];
   const { name, args } = partsOf(type);
@@ -31,7 +38,7 @@ const sumsOf = ({ source, target, type, read, unstorable }: PlanColumn): Sums | 
   if (name === 'bit') return { source: added('0'), target: `sum(${other}::integer)::numeric` };
   if (/money$/.test(name)) return { source: added('4'), target: `sum(${other})` };
   if (/^(decimal|numeric)$/.test(name)) {
-    // A sum has 38 digits at most, of which a billion rows take nine.
+    // A sum is limited to 38 digits, of which nine are reserved for adding up a billion rows.
     const [precision = 18, scale = 0] = args.map(Number);
     const modulus = `1${'0'.repeat(28)}`;
     if (precision - scale > 29)
@@ -43,7 +50,8 @@ const sumsOf = ({ source, target, type, read, unstorable }: PlanColumn): Sums | 
     return { source: added(String(kept)), target: `sum(${other}::numeric(38,${kept}))` };
   }
   if (/^n?varchar$/.test(name))
-    // LEN leaves blanks at the end out, and REPLACE cuts off what is longer than 8,000 bytes, but for `max`.
+    // LEN ignores trailing blanks, so they are replaced. REPLACE truncates at 8,000 bytes unless its input is
+    // a `max` type.
     return {
       source: added('0', `LEN(REPLACE(CONVERT(nvarchar(max), ${own}), N' ', N'_'))`),
       target: `sum(${units(other)})::numeric`,
@@ -62,7 +70,7 @@ const sumsOf = ({ source, target, type, read, unstorable }: PlanColumn): Sums | 
 export type ControlTotals = {
   readonly column: string;
   readonly values: string;
-  /** Of numbers their sum, of texts and bytes that of their lengths, of dates that of days since 1900. */
+  /** Sum of the values (numbers), of the lengths (text and binary) or of the days since 1900 (dates). */
   readonly sum: string | null;
 };
 
@@ -73,17 +81,20 @@ export type ControlTotalDifference = {
   readonly target: string;
 };
 
-/** A number without zeros at the end of its decimals: sums have other scales in the two databases. */
+/** Strips trailing decimal zeros, since sums have different scales in the two databases. */
 const plain = (value: string | null | undefined): string | null =>
   value?.includes('.') ? value.replace(/\.?0+$/, '') : (value ?? null);
 
-/** SQL Server cannot count these types (error 8117). */
+/**
+ * Builds the T-SQL count of a column's non-null values. SQL Server cannot count large-object types directly
+ * (error 8117).
+ */
 const countSql = ({ source, type }: PlanColumn): string =>
   /^(n?text|image|xml)$/.test(type)
     ? `COUNT_BIG(CASE WHEN ${bracketed(source)} IS NOT NULL THEN 1 END)`
     : `COUNT_BIG(${bracketed(source)})`;
 
-/** Each takes three of the 1,664 entries that a select list may have in PostgreSQL. */
+/** Columns per query. Each uses three of the 1,664 entries allowed in a PostgreSQL select list. */
 const columnsAtOnce = 400;
 
 /** Has both databases count and sum these rows of a table, and compares the results. */

@@ -2,25 +2,25 @@ import { type KeyPosition, keyPositionReader } from '../copy/key-position.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { fieldsOf, linesOf } from '../text/fields.ts';
 
-/** A value that is not what was copied. */
+/** A value that differs from the staged copy. */
 export type Difference = {
   readonly table: string;
-  /** Whose value is another one: the target's, or the source's, which has changed since. */
+  /** The database whose value differs: the target, or the source if it has changed since the copy. */
   readonly side: 'target' | 'source';
   readonly key: KeyPosition;
-  /** Undefined: the whole row is missing, or there though it was not copied. */
+  /** The differing column; undefined if the whole row is missing or unexpected. */
   readonly column?: string | undefined;
   readonly copied: string | null | undefined;
   readonly found: string | null | undefined;
 };
 
-/** What was copied of a part of a table, and what is there. */
+/** The staged and the current COPY text of a part of a table. */
 export type Texts = {
   readonly copied: AsyncIterable<Buffer> | Iterable<Buffer>;
   readonly found: AsyncIterable<Buffer>;
 };
 
-/** Lays two texts side by side, row against row by their keys. Undefined: one side has no such row. */
+/** Pairs the rows of two texts by key. A side is undefined if it has no row with that key. */
 export async function* pairRows(
   table: PlanTable,
   { copied, found }: Texts,
@@ -32,7 +32,7 @@ export async function* pairRows(
   for (const line of [...there.values()].flat()) yield { copied: undefined, found: line };
 }
 
-/** At most `most` differences between two texts. */
+/** Returns at most `limit` differences between two texts. */
 export const findDifferences = async (
   table: PlanTable,
   side: Difference['side'],

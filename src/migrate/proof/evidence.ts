@@ -13,8 +13,8 @@ import { allRows, changedRows, type Rows } from './rows.ts';
 import { type BytesProof, compareBytes, rootOf, type Sides } from './tables.ts';
 import { type ComputedProof, compareView, computedView } from './views.ts';
 
-// The one proof behind `validate` and `cutover`. `cutover` gathers it completely while the source is in use, and during the
-// freeze reuses each part whose premises it can show to still hold.
+// The comparison shared by `validate` and `cutover`. `cutover` runs it in full while the source is in use,
+// and during the freeze reuses each result that is provably still valid.
 
 /** The differences, by the comparison that found them. */
 export type Mismatches = {
@@ -26,7 +26,7 @@ export type Mismatches = {
 export type TableEvidence = {
   readonly table: PlanTable;
   readonly ranges: readonly StagedRange[];
-  /** Of the source's change tracking, as the journal had it. */
+  /** The source's change tracking version, as recorded in the journal. */
   readonly version: string | null;
   readonly root: string;
   readonly witnesses: readonly ControlTotals[];
@@ -43,11 +43,15 @@ export type Evidence = {
   readonly views: readonly ComputedProof[];
   /** Views that were compared before the last changes of the tables. */
   readonly earlierViews: readonly string[];
-  /** Whatever is written to the target after the comparison began has this transaction id or a later one. */
+  /**
+   * Transaction id horizon: every write to the target after the comparison began has this id or a later one.
+   */
   readonly horizon: string;
 };
 
-/** Evidence from before the freeze, and the rows that were copied since, for tables of which only those were read. */
+/**
+ * Evidence from before the freeze, and the rows copied since then for tables that were copied incrementally.
+ */
 export type Earlier = { readonly evidence: Evidence; readonly changes: ReadonlyMap<string, Changes> };
 
 const isEqual = ({ values, computed, witnesses }: Mismatches): boolean =>
@@ -66,7 +70,7 @@ export const mismatchesIn = ({ tables, views }: Evidence): Mismatches | undefine
   return isEqual(all) ? undefined : all;
 };
 
-/** Both databases add up the columns and evaluate the computed ones. */
+/** Compares the control totals and the computed columns of a table in both databases. */
 const compareResults = async ({ server, target }: Sides, table: PlanTable, rows: Rows) => {
   const { witnesses, differences } = await compareControlTotals(server, target, table, rows);
   const computed =
@@ -94,7 +98,10 @@ const isUntouched = async (
 /** A table's evidence so far, and the sides whose bytes are still to be compared. */
 type Started = { readonly evidence: TableEvidence; readonly sides: readonly Difference['side'][] };
 
-/** Extends the earlier evidence of a table by its changed rows. Undefined if that evidence does not hold any more. */
+/**
+ * Extends a table's earlier evidence with its changed rows. Returns undefined if that evidence is no longer
+ * valid.
+ */
 const extend = async (
   sides: Sides,
   now: Pick<TableEvidence, 'table' | 'ranges' | 'version' | 'root'>,
@@ -167,7 +174,10 @@ const finish = async (deps: Sides, { evidence, sides }: Started): Promise<TableE
   };
 };
 
-/** Views that are to be written by hand are compared once the target has them. */
+/**
+ * Returns the views to compare. A view that needs manual translation is included once it exists in the
+ * target.
+ */
 const comparedViews = async (target: Pool, { views }: Plan): Promise<PlanView[]> => {
   const { rows } = await target.query<{ name: string }>(
     'SELECT name FROM unnest($1::text[]) AS name WHERE to_regclass(name) IS NULL',
@@ -179,8 +189,9 @@ const comparedViews = async (target: Pool, { views }: Plan): Promise<PlanView[]>
 };
 
 /**
- * Compares source and target in three ways: both add up every column, both compute the views and computed columns, and both
- * print the bytes that were copied. The bytes come last, so that they also show a write during the other two.
+ * Compares source and target in three ways: control totals of every column, the rows of views and computed
+ * columns, and the bytes of every row against the staged copy. The bytes come last, so that they also reveal
+ * a write made during the other two.
  */
 export const gatherEvidence = async (
   sides: Sides,

@@ -27,7 +27,7 @@ type Facts = {
   readonly freeze?: Freeze;
 };
 
-/** @throws ExpectedError for a loss that nobody has accepted */
+/** Returns the losses for the certificate. @throws ExpectedError for a loss that has not been accepted */
 export const acceptedLosses = (plan: Plan, { tables }: Evidence): Certificate['losses'] =>
   countLosses(plan, (source) => tables.find(({ table }) => table.source === source)?.losses ?? {}).map(
     ({ acceptedBy, reason, ...loss }) => {
@@ -78,10 +78,13 @@ const notProvenOf = ({ plan, model, evidence, freeze }: Facts): string[] => {
   ];
 };
 
-/** Signs evidence in which everything is equal. @throws ExpectedError for a loss that nobody has accepted */
+/**
+ * Issues and signs a certificate for evidence without mismatches. @throws ExpectedError for a loss that has
+ * not been accepted
+ */
 export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promise<Proven> => {
   const { plan, model, evidence, freeze } = facts;
-  // Before anything slow: the freeze is only proven up to here.
+  // Reads the clock before any slow step, because the freeze is only verified up to this moment.
   const now = deps.clock();
   const { rows } = await deps.target.query<{ version: string }>('SELECT version()');
   const certificate: Certificate = {

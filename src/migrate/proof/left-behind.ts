@@ -4,7 +4,8 @@ import { nameOf, type SourceModel, type SourceTable } from '../plan/model.ts';
 import { maxNameBytes, quotedPath, storedName } from '../plan/names.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 
-// People edit a plan's files, so what was left behind is read from the two catalogs and not from the plan's draft.
+// A plan's files may have been edited, so the objects left behind are found by comparing the two catalogs,
+// not from the draft plan.
 
 export type LeftBehind = { readonly kind: string; readonly name: string };
 

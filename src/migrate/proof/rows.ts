@@ -4,7 +4,7 @@ import { keysCondition } from '../copy/key-position.ts';
 import { bracketedPath, quotedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 
-/** The same rows in both databases, as what follows FROM. */
+/** FROM clauses that select the same rows in the source and in the target. */
 export type Rows = { readonly source: string; readonly target: string };
 
 export const allRows = ({ source, target }: Rows): Rows => ({

@@ -29,11 +29,11 @@ export const rootOf = async (
     : (await hashRows(stagedText(store, ...ranges))).sha256;
 
 export type BytesProof = {
-  /** The positions of the ranges that a side does not print as they were staged. */
+  /** Indexes of the ranges that differ from the staged copy, for each side. */
   readonly differing: Readonly<Record<Difference['side'], readonly number[]>>;
-  /** Examples from those ranges. */
+  /** Sample differences from the ranges that differ. */
   readonly differences: readonly Difference[];
-  /** Counted while the source was read. */
+  /** Losses counted while the source was read. */
   readonly losses: LossesByColumn;
 };
 

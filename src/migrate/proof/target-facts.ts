@@ -3,7 +3,7 @@ import { quotedPath } from '../plan/names.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import type { Certificate } from './certificate.ts';
 
-/** Keys and checks that the target holds to. */
+/** Counts the target's keys, foreign keys and checks, and lists the constraints that are not validated. */
 export const constraintsOf = async (pool: Pool, { tables }: Plan): Promise<Certificate['constraints']> => {
   const { rows } = await pool.query<{ type: string; name: string; validated: boolean }>(
     `SELECT contype AS type, conrelid::regclass || '.' || conname AS name, convalidated AS validated FROM pg_constraint

@@ -47,8 +47,8 @@ export const examine = async (
 };
 
 /**
- * Returns if everything is equal. Otherwise it withdraws the previous proof, and makes the next run copy what differs even
- * though neither change tracking nor the target's notes know of it.
+ * Returns normally if everything is equal. Otherwise withdraws the previous proof and makes the next run copy
+ * the differing ranges again, even if neither change tracking nor the target's range records show a change.
  * @throws UnequalError
  */
 export const requireEqual = async (
@@ -66,7 +66,8 @@ export const requireEqual = async (
       table,
       differing.target.map((at) => ranges[at]?.number ?? 1),
     );
-    // Tracked changes explain a difference, and the next run copies them anyway.
+    // If tracked changes explain the difference, the next run copies them anyway. Otherwise the tracking
+    // version is discarded.
     if (differing.source.length > 0 && !(await countChanges(server, table, version)))
       await recordTrackingVersion(journal, table, null);
   }

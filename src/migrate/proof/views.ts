@@ -15,11 +15,11 @@ export type ComputedProof = {
   readonly target: string;
   readonly rows: number;
   readonly sha256: string;
-  /** Null if they are equal. */
+  /** Description of the difference; null if the rows are equal. */
   readonly difference: string | null;
 };
 
-/** The computed columns of a table with its key, to be compared as a view is. */
+/** Describes a table's key and computed columns as a view, so that they can be compared like one. */
 export const computedView = (table: PlanTable): PlanView => ({
   source: table.source,
   target: table.target,
@@ -49,7 +49,7 @@ export const compareView = async (
         : `${found.rows} rows`;
     },
     (error: unknown) => {
-      // Class 22 is a value that cannot be computed, 42 a view or column that is missing.
+      // SQLSTATE class 22 means that a value cannot be computed; class 42, that a view or column is missing.
       if (error instanceof pg.DatabaseError && /^[24]2/.test(error.code ?? ''))
         return `an error: ${error.message}`;
       throw error;

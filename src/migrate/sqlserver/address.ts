@@ -3,7 +3,7 @@ import type { ConnectionConfiguration } from 'tedious';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 
-/** The parameters of an address, with their values if those are fixed. */
+/** The supported URL parameters, each with its allowed values if they are restricted. */
 const parameters: Readonly<Record<string, readonly string[] | undefined>> = {
   encrypt: ['true', 'false'],
   trustServerCertificate: ['true', 'false'],
@@ -22,7 +22,7 @@ const notEncoded = (): ExpectedError =>
       'and write a named instance as ?instanceName=NAME',
   );
 
-/** No error repeats any part of the login. */
+/** Parses a source URL. Error messages never include any part of the credentials. */
 const parseAddress = (address: string) => {
   const url = URL.parse(address);
   if (url?.hash !== '' || (url.username === '' && address.includes('@'))) throw notEncoded();

@@ -10,17 +10,17 @@ import type { SqlServer } from './connection.ts';
 import { majorVersion, readAccess, readDatabase, readOthers, readSequences } from './database.ts';
 import { isTrue, type Row, select, selectByObject } from './select.ts';
 
-/** What several rows say of one thing, by its name; the first one says what they have in common. */
+/** Groups catalog rows by name and builds one object per group. The first row supplies the shared fields. */
 const byName = <Each extends { readonly name: string }, Made>(
   rows: readonly Each[],
   make: (first: Each, all: readonly Each[]) => Made,
 ): Made[] =>
   [...Map.groupBy(rows, ({ name }) => name).values()].flatMap((all) => (all[0] ? [make(all[0], all)] : []));
 
-/** What may be missing. */
+/** Converts a missing or empty value to null. */
 const orNull = (value: string | undefined): string | null => value || null;
 
-// What users made: `is_ms_shipped` marks the server's own.
+// Selects user tables; `is_ms_shipped` marks system objects.
 const userTable = "o.type = 'U' AND o.is_ms_shipped = 0";
 
 /** Full type of a column. Lengths are in bytes: a character of `nchar` and `nvarchar` takes two. */
@@ -92,7 +92,8 @@ const readColumns = async (server: SqlServer, major: number): Promise<(object: s
       encryption: since2016('COALESCE(c.encryption_type, 0)'),
       generated: since2016('c.generated_always_type'),
     },
-    // An alias type (CREATE TYPE … FROM) has the system type of its base. Those that .NET defines share one, 240.
+    // An alias type (CREATE TYPE … FROM) has the system type of its base. All CLR types share system type
+    // 240.
     `FROM sys.columns c JOIN sys.objects o ON o.object_id = c.object_id
      JOIN sys.types t ON t.user_type_id = CASE c.system_type_id WHEN 240 THEN c.user_type_id ELSE c.system_type_id END
      WHERE o.type IN ('U', 'V') AND o.is_ms_shipped = 0 ORDER BY c.object_id, c.column_id`,
@@ -118,7 +119,7 @@ const readColumns = async (server: SqlServer, major: number): Promise<(object: s
     });
 };
 
-/** By `type` in sys.indexes. */
+/** Special index types, keyed by `type` in sys.indexes. */
 const indexMethods: Readonly<Record<string, SourceIndex['method']>> = {
   3: 'XML',
   4: 'spatial',
@@ -276,7 +277,7 @@ const readHidden = async (server: SqlServer): Promise<Set<string | null>> => {
   return new Set(rows.flat());
 };
 
-/** Reads what the source has, from its catalog alone. Nothing is changed. */
+/** Reads the source's model from its catalog, without changing anything. */
 export const readModel = async (server: SqlServer): Promise<SourceModel> => {
   const database = await readDatabase(server);
   const major = majorVersion(database.server);

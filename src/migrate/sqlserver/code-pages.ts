@@ -1,5 +1,6 @@
-// SQL Server's collations name one of these code pages for `char` and `varchar`. Node has no decoder for the two of
-// MS-DOS; their upper halves are from the tables that Unicode publishes (VENDORS/MICSFT/PC).
+// SQL Server collations use one of these code pages for `char` and `varchar`. Node has no decoder for the two
+// MS-DOS code pages, so their upper halves are copied from the tables that Unicode publishes
+// (VENDORS/MICSFT/PC).
 
 const cp437 =
   'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0';
@@ -8,7 +9,7 @@ const cp850 =
 
 const upperHalves: Readonly<Record<string, string>> = { CP437: cp437, CP850: cp850 };
 
-/** The names of the others in the Encoding Standard. */
+/** Encoding Standard names of the Thai and multi-byte code pages. */
 const encodings: Readonly<Record<string, string>> = {
   CP874: 'windows-874',
   CP932: 'shift_jis',
@@ -20,7 +21,10 @@ const encodings: Readonly<Record<string, string>> = {
 
 const multiByte = new Set(['CP932', 'CP936', 'CP949', 'CP950', 'utf-8']);
 
-/** How a code page is read: by a table of 256 code points, or by Node's decoder of that name. */
+/**
+ * Returns how to decode a code page: a table of 256 code points if it is single-byte, otherwise the name of
+ * Node's decoder.
+ */
 export const codePage = (name: string): Uint16Array | string => {
   const encoding = encodings[name] ?? name.toLowerCase().replace('cp', 'windows-');
   if (multiByte.has(name)) return encoding;

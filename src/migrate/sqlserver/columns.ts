@@ -23,7 +23,10 @@ import {
   writeMoney,
 } from './values.ts';
 
-/** Thrown where a value goes on in a packet that has not come yet. One object: it is thrown for every packet. */
+/**
+ * Thrown if a value continues in a packet that has not arrived yet. It is a shared instance because it is
+ * thrown for every packet.
+ */
 export const incomplete = new Error('the value continues in the next packet');
 
 /** Checks that the bytes up to `end` have arrived. @throws `incomplete` */
@@ -31,10 +34,10 @@ export const requireBytes = (from: Buffer, end: number): void => {
   if (end > from.length) throw incomplete;
 };
 
-/** Writes the value that begins at `at`, or `\N`, and answers where it ends. @throws `incomplete` */
+/** Writes the value that starts at `at`, or `\N`, and returns its end offset. @throws `incomplete` */
 export type ReadValue = (out: CopyText, from: Buffer, at: number) => number;
 
-// How the length of a value is told ([MS-TDS] 2.2.5.4), by type.
+// Value readers, one for each way in which TDS encodes a value's length ([MS-TDS] 2.2.5.4).
 
 const fixed =
   (size: number, write: WriteValue): ReadValue =>
@@ -44,7 +47,7 @@ const fixed =
     return at + size;
   };
 
-/** A byte for the length; 0 is NULL. */
+/** Reads a value with a one-byte length prefix; length 0 means NULL. */
 const sized =
   (write: WriteValue): ReadValue =>
   (out, from, at) => {
@@ -57,7 +60,7 @@ const sized =
     return end;
   };
 
-/** Two bytes for the length; all ones are NULL. */
+/** Reads a value with a two-byte length prefix; 0xffff means NULL. */
 const counted =
   (write: WriteValue): ReadValue =>
   (out, from, at) => {
@@ -72,7 +75,7 @@ const counted =
     return at + 2 + size;
   };
 
-/** `text`, `ntext`, `image`: a pointer into the server's pages, a timestamp, then four bytes for the length. */
+/** Reads `text`, `ntext` and `image`: a text pointer, a timestamp, a four-byte length, then the data. */
 const pointed =
   (write: WriteValue): ReadValue =>
   (out, from, at) => {
@@ -90,7 +93,10 @@ const pointed =
     return end;
   };
 
-/** `(max)` types and `xml`: eight bytes for the length (all ones: NULL), then parts until an empty one. */
+/**
+ * Reads `(max)` types and `xml`: an eight-byte length (all bits set for NULL), then chunks until an empty
+ * one.
+ */
 const parted =
   (write: WriteValue): ReadValue =>
   (out, from, at) => {
@@ -116,7 +122,7 @@ const parted =
     return place;
   };
 
-/** Where in a token something is read next. */
+/** A read cursor within a token. */
 type Place = { readonly from: Buffer; at: number };
 
 const readByte = (place: Place): number => {
@@ -135,16 +141,16 @@ const skip = (place: Place, size: number): void => {
   requireBytes(place.from, place.at);
 };
 
-/** Text with a count of UTF-16 units before it. */
+/** Reads a string prefixed with its length in UTF-16 code units. */
 const readName = (place: Place, units = readByte(place)): string => {
   skip(place, 2 * units);
   return place.from.toString('utf16le', place.at - 2 * units, place.at);
 };
 
-/** What a column does with what PostgreSQL can't hold. */
+/** How a column handles and counts values that PostgreSQL cannot store. */
 export type ColumnRules = { readonly note: CountLoss; readonly unstorable: Unstorable };
 
-/** Five bytes of a collation, of which only the code page matters here. */
+/** Reads a five-byte collation and returns the text writer for its code page. */
 const textWriter = (place: Place, { note, unstorable }: ColumnRules): WriteValue => {
   skip(place, 5);
   const { codepage = 'CP1252' } = Collation.fromBuffer(place.from.subarray(place.at - 5, place.at));
@@ -175,7 +181,7 @@ const xmlReader = (place: Place, rules: ColumnRules): ReadValue => {
   return parted(utf16Writer(rules.note, rules.unstorable));
 };
 
-/** Types whose length the type itself says: those of columns that hold no NULL. */
+/** Readers for the fixed-length types, which are used for NOT NULL columns. */
 const fixedReaders = ({ note }: ColumnRules): Readonly<Record<number, ReadValue>> => ({
   48: fixed(1, writeInteger),
   50: fixed(1, writeBit),
@@ -190,7 +196,7 @@ const fixedReaders = ({ note }: ColumnRules): Readonly<Record<number, ReadValue>
   61: fixed(8, datetimeWriter(note)),
 });
 
-/** Types that say their largest length in one byte. */
+/** Writers for the types whose metadata gives the maximum length in one byte. */
 const sizedWriters = ({ note }: ColumnRules): Readonly<Record<number, WriteValue>> => ({
   36: writeGuid,
   38: writeInteger,
@@ -247,8 +253,9 @@ const readerOf = (type: number, place: Place, rules: ColumnRules): ReadValue | u
 };
 
 /**
- * Reads a COLMETADATA token ([MS-TDS] 2.2.7.4) behind its first byte: how the values of each column are read, and where
- * the token ends. `rulesOf` says by place what becomes of what PostgreSQL can't hold.
+ * Parses a COLMETADATA token ([MS-TDS] 2.2.7.4), starting after its type byte. Returns a value reader per
+ * column and the token's end offset. `rulesOf` gives, by column index, the handling of values that PostgreSQL
+ * cannot store.
  * @throws `incomplete` @throws ExpectedError for a type that must be converted in the query
  */
 export const readColumns = (
@@ -259,12 +266,12 @@ export const readColumns = (
   const place: Place = { from, at: start };
   const columns: ReadValue[] = [];
   const count = readWord(place);
-  // All ones: an answer without columns.
+  // A count of 0xffff means that the result has no columns.
   for (let index = 0; index < (count === 0xffff ? 0 : count); index++) {
     skip(place, 6);
     const type = readByte(place);
     const read = readerOf(type, place, rulesOf(index));
-    // `sql_variant` and types that .NET defines: their bytes mean nothing without the server.
+    // `sql_variant` and CLR types have no reader: only the server can interpret their bytes.
     if (!read)
       throw new ExpectedError(
         `column ${index + 1} has the type 0x${type.toString(16)} in TDS, which cannot be read directly. ` +

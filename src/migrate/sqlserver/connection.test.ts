@@ -23,7 +23,7 @@ async function* blocks(count: number, then: () => Promise<unknown>): AsyncGenera
   await then();
 }
 
-/** `SELECT 10` answers so many blocks of rows; one without a number goes on for ever. */
+/** Mock server: `SELECT 10` returns 10 blocks of rows, and a SELECT without a number never finishes. */
 const answer = async (sql: string): Promise<ResultSet | undefined> => {
   const [, count] = /^SELECT (\d+)?/.exec(sql) ?? [];
   if (sql === 'FAIL')

@@ -7,13 +7,18 @@ import { configurationOf, sourceName } from './address.ts';
 import { retryDeadlocks, SqlServerError } from './errors.ts';
 import { copyTextOf, newReadProgress, type ReadOptions, type ReadProgress } from './result-set.ts';
 
-/** One session of a SQL Server. Statements go one after the other. */
+/** One SQL Server session. Statements run sequentially. */
 export type SqlServer = {
   /** All rows of a small result, each value as PostgreSQL would print it. Deadlocks are retried. */
   readonly query: (sql: string) => Promise<(string | null)[][]>;
-  /** The rows of an answer as COPY text: see `copyTextOf`. The answer is to be read to its end, else the session is closed. */
+  /**
+   * Streams a result set as COPY text; see `copyTextOf`. If it is not read to the end, the session is closed.
+   */
   readonly read: (sql: string, reading: ReadProgress, options?: ReadOptions) => AsyncGenerator<Buffer>;
-  /** From now on the session reads the database as it is at this moment. Needs ALLOW_SNAPSHOT_ISOLATION. */
+  /**
+   * Starts a snapshot transaction, so that later reads see the database as of now. Requires
+   * ALLOW_SNAPSHOT_ISOLATION.
+   */
   readonly beginSnapshot: () => Promise<void>;
   readonly close: () => void;
 };
@@ -27,7 +32,7 @@ export class SourceUnavailableError extends ExpectedError {
 }
 
 const logIn = async (address: string): Promise<Connection> => {
-  // Loaded only where there is a SQL Server to ask: a sixth of the code of `lastro up`.
+  // Imported lazily, because tedious would be a sixth of the code that `lastro up` loads.
   const { Connection } = await import('tedious');
   const configuration = configurationOf(address);
   /** If the server offers no TLS, tedious sends the password in the clear, whatever `encrypt` says. */
@@ -51,7 +56,7 @@ const logIn = async (address: string): Promise<Connection> => {
         ),
       );
     });
-    // Of a connection that is lost between two statements; the next one says so.
+    // Ignores the error of a connection lost between statements; the next statement reports it.
     connection.on('error', () => {});
     connection.connect();
   });
@@ -59,7 +64,7 @@ const logIn = async (address: string): Promise<Connection> => {
 
 const sqlBatch = 0x01;
 
-/** A batch's headers ([MS-TDS] 2.2.5.3): their length, and the transaction that it belongs to. */
+/** Builds a batch's headers ([MS-TDS] 2.2.5.3): their length and the transaction descriptor. */
 const headersOf = (connection: Connection): Buffer => {
   const headers = Buffer.alloc(22);
   headers.writeUInt32LE(22, 0);
@@ -70,7 +75,10 @@ const headersOf = (connection: Connection): Buffer => {
   return headers;
 };
 
-/** Sent through tedious, which keeps the transaction descriptor that every later batch must carry. */
+/**
+ * Begins a snapshot transaction through tedious, which stores the transaction descriptor that every later
+ * batch must carry.
+ */
 const beginSnapshot = async (connection: Connection): Promise<void> => {
   const { Request } = await import('tedious');
   await new Promise<void>((resolve, reject) => {
@@ -82,17 +90,18 @@ const beginSnapshot = async (connection: Connection): Promise<void> => {
   });
 };
 
-/** One packet after the other. A stream that is iterated itself copies those that wait into one. */
+/** Yields packets one at a time. Iterating the stream directly would copy all buffered packets into one. */
 async function* packetsOf(answer: Readable, signal: AbortSignal): AsyncGenerator<Buffer> {
   const limits = { highWaterMark: 32, lowWaterMark: 8 };
   for await (const [packet] of on(answer, 'data', { ...limits, signal, close: ['end'] })) yield packet;
 }
 
 /**
- * Logs in by tedious (TLS, NTLM), then reads answers below it: tedious rounds decimals and money, forgets offsets, and
- * takes five times the CPU. `messageIo` is not documented: its version is pinned, and every test reads through it. What
- * tedious needs for Microsoft Entra ID alone, 46 MB, is left out by `overrides` in package.json.
- * @throws ExpectedError for an address that is none @throws SourceUnavailableError
+ * Opens a session. tedious handles the login (TLS, NTLM), but responses are parsed here, because tedious
+ * rounds decimals and money, drops time zone offsets and uses five times the CPU. `messageIo` is
+ * undocumented, so the tedious version is pinned and every test reads through it. The 46 MB of dependencies
+ * that tedious needs only for Microsoft Entra ID are excluded by `overrides` in package.json.
+ * @throws ExpectedError for an invalid address @throws SourceUnavailableError
  */
 export const openSqlServer = async (address: string, signal?: AbortSignal): Promise<SqlServer> => {
   signal?.throwIfAborted();
@@ -100,7 +109,7 @@ export const openSqlServer = async (address: string, signal?: AbortSignal): Prom
   if (signal?.aborted) connection.close();
   signal?.throwIfAborted();
   const over = new AbortController();
-  // An answer that is waited for or read does not end with its connection, and would be waited for for ever.
+  // A pending response does not end when the connection closes, so without this the read would hang forever.
   const ended = new Promise<never>((_, reject) => {
     connection.once('end', () => {
       over.abort();
@@ -130,7 +139,8 @@ export const openSqlServer = async (address: string, signal?: AbortSignal): Prom
       isWhole = error instanceof SqlServerError;
       throw error instanceof ExpectedError ? error : lost(error);
     } finally {
-      // What is left of the answer would be taken for the next one's beginning.
+      // Closes a session whose response was not fully read, since the remainder would corrupt the next
+      // response.
       if (!isWhole) close();
     }
   }

@@ -11,7 +11,10 @@ const dot = 46;
 const zero = 48;
 const backslash = 92;
 
-/** Small answers are the most: a buffer for a large one would be collected after each. It grows by `reserve`. */
+/**
+ * Creates a small buffer that `reserve` grows on demand. Most responses are small, and a large buffer would
+ * be garbage-collected after each.
+ */
 export const openCopyText = (): CopyText => ({ bytes: Buffer.allocUnsafe(1 << 17), length: 0 });
 
 /** Returns a copy of what was written, and resets the buffer for reuse. */
@@ -21,7 +24,10 @@ export const drainText = (out: CopyText): Buffer => {
   return taken;
 };
 
-/** To be called before writing more than a few dozen bytes: a row begins with 64 KiB of room. */
+/**
+ * Ensures room for `size` more bytes. Call it before writing more than a few dozen bytes; each row starts
+ * with 64 KiB free.
+ */
 export const reserve = (out: CopyText, size: number): void => {
   if (out.bytes.length - out.length >= size) return;
   const larger = Buffer.allocUnsafe(Math.max(2 * out.bytes.length, out.length + size));
@@ -45,13 +51,13 @@ export const writeNull = (out: CopyText): void => {
 export const endField = (out: CopyText): void => writeByte(out, tab);
 export const endRow = (out: CopyText): void => writeByte(out, newline);
 
-/** The last `width` digits of a whole number below 2^53, with leading zeros. */
+/** Writes the last `width` digits of an integer below 2^53, with leading zeros. */
 export const writePadded = (out: CopyText, value: number, width: number): void => {
   const { bytes, length: start } = out;
   out.length = start + width;
   let at = out.length;
   let rest = value;
-  // Once it is below 2^31 the division is one of 32-bit integers, which is what most values are.
+  // Values below 2^31, which most are, use the 32-bit integer division of the second loop.
   for (; rest > 0x7fffffff && at > start; ) {
     const above = Math.floor(rest / 10);
     bytes[--at] = zero + rest - above * 10;
@@ -79,7 +85,10 @@ export const writeUnsigned = (out: CopyText, value: number): void => {
 
 const powers = Array.from({ length: 16 }, (_, exponent) => 10 ** exponent);
 
-/** `units` / 10^scale with all its decimals; `units` is below 2^53. Zero has no sign, as in PostgreSQL. */
+/**
+ * Writes `units` / 10^scale with all its decimals. `units` must be below 2^53. Zero has no sign, as in
+ * PostgreSQL.
+ */
 export const writeFixedPoint = (out: CopyText, negative: boolean, units: number, scale: number): void => {
   const power = powers[scale];
   if (power === undefined) {
@@ -87,7 +96,7 @@ export const writeFixedPoint = (out: CopyText, negative: boolean, units: number,
     return;
   }
   if (negative && units > 0) writeByte(out, minus);
-  // The division may round up to the next whole number: the rest then says so.
+  // The division may round up to the next integer, which shows as a negative remainder.
   let whole = Math.floor(units / power);
   let rest = units - whole * power;
   if (rest < 0) {
@@ -100,7 +109,7 @@ export const writeFixedPoint = (out: CopyText, negative: boolean, units: number,
   writePadded(out, rest, scale);
 };
 
-/** As `writeFixedPoint`, for any size. */
+/** Like `writeFixedPoint`, for a bigint of any size. */
 export const writeBigFixedPoint = (out: CopyText, negative: boolean, units: bigint, scale: number): void => {
   const digits = String(units).padStart(scale + 1, '0');
   const whole = digits.slice(0, digits.length - scale);
@@ -110,11 +119,14 @@ export const writeBigFixedPoint = (out: CopyText, negative: boolean, units: bigi
   );
 };
 
-/** One code point as UTF-8, with the escapes of COPY. PostgreSQL has no U+0000: the caller sees to it. */
+/**
+ * Writes one code point as UTF-8, with COPY escapes. The caller must handle U+0000, which PostgreSQL cannot
+ * store.
+ */
 export const writeCodePoint = (out: CopyText, code: number): void => {
   const { bytes } = out;
   if (code < 0x80) {
-    // COPY TO writes these six as a backslash and a letter, and a backslash twice.
+    // COPY TO escapes six control characters as a backslash and a letter, and doubles a backslash.
     const letter = escapes[code];
     if (letter) bytes[out.length++] = backslash;
     bytes[out.length++] = letter || code;
@@ -133,7 +145,7 @@ export const writeCodePoint = (out: CopyText, code: number): void => {
   }
 };
 
-/** By code: the letter behind the backslash, 0 for none. */
+/** The escape letter for each ASCII code; 0 if the character needs no escape. */
 const escapes = new Uint8Array(128);
 for (const [code, letter] of [
   [8, 'b'],

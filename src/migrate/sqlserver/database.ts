@@ -2,7 +2,7 @@ import type { SourceAccess, SourceSequence, SourceState } from '../plan/model.ts
 import type { SqlServer } from './connection.ts';
 import { isTrue, select } from './select.ts';
 
-// What the catalog says about the database as a whole.
+// Reads database-wide information from the SQL Server catalog.
 
 /** The major version of `@@VERSION`: 13 is SQL Server 2016. Azure SQL reports 12 and has every feature. */
 export const majorVersion = (version: string): number =>
@@ -25,7 +25,7 @@ export const readDatabase = async (
     'FROM sys.databases d WHERE d.database_id = DB_ID()',
   );
   const isReadOnly = row?.updateability === 'READ_ONLY';
-  // A secondary replica takes no writes although nobody has set it to READ_ONLY.
+  // A secondary replica is read-only without having been set to READ_ONLY.
   const isSecondary = isReadOnly && !isTrue(row?.setReadOnly);
   return {
     server: row?.version.split('\n')[0] ?? '',
@@ -41,7 +41,10 @@ export const readDatabase = async (
   };
 };
 
-/** The catalog hides what a login may not see, without an error. */
+/**
+ * Reads the login's database permissions. They must be checked because the catalog silently hides objects
+ * that the login may not see.
+ */
 export const readAccess = async (server: SqlServer, major: number): Promise<SourceAccess> => {
   const onDatabase = (name: string): string =>
     `HAS_PERMS_BY_NAME(QUOTENAME(DB_NAME()), 'DATABASE', '${name}')`;
@@ -92,7 +95,7 @@ const objectKinds: Readonly<Record<string, string>> = {
   ...{ SP: 'security-policies', TR: 'triggers', TA: 'triggers', SO: 'sequences' },
 };
 
-/** What has no row in sys.objects. */
+/** Queries for the kinds of objects that sys.objects does not list. */
 const furtherObjects: Readonly<Record<string, string>> = {
   triggers: 'SELECT name FROM sys.triggers WHERE parent_class = 0 AND is_ms_shipped = 0',
   'table-types': 'SELECT name FROM sys.types WHERE is_table_type = 1 AND is_user_defined = 1',
@@ -107,7 +110,10 @@ const furtherObjects: Readonly<Record<string, string>> = {
     JOIN sys.objects o ON o.object_id = i.object_id JOIN sys.schemas s ON s.schema_id = o.schema_id WHERE o.type = 'V'`,
 };
 
-/** The objects that are never moved, by kind. `objects`: the rows of sys.objects that the model has no other place for. */
+/**
+ * Lists the objects that are never migrated, by kind. `objects` holds the rows of sys.objects that are not
+ * elsewhere in the model.
+ */
 export const readOthers = async (
   server: SqlServer,
   objects: readonly { readonly type: string; readonly schema: string; readonly name: string }[],

@@ -1,8 +1,9 @@
 import { type CopyText, writeAscii } from './copy-text.ts';
 
-// PostgreSQL prints the fewest digits that read back as the same float (since version 12, by the algorithm Ryu), as
-// JavaScript does; the two differ where such a text lies exactly half way between two floats (JavaScript takes it where
-// the mantissa is even, PostgreSQL never) and where two texts are equally near (PostgreSQL takes the even digit).
+// Like JavaScript, PostgreSQL prints the fewest digits that parse back to the same float (since version 12,
+// with the Ryu algorithm). They differ in two cases. If the text lies exactly halfway between two floats,
+// JavaScript uses it when the mantissa is even, and PostgreSQL never does. If two texts are equally close,
+// PostgreSQL picks the even digit.
 
 type Precision = { readonly bits: number; readonly maxDigits: number };
 
@@ -24,7 +25,7 @@ const isHalfWay = (value: number, digits: string, exponent: number, bits: number
   return gap === step || gap === -step || (isPower && 2n * gap === -step);
 };
 
-/** `toExponential` rounds an exact half up; this takes the even digit. */
+/** Like `toExponential`, but rounds an exact half to the even digit instead of up. */
 const toEvenExponential = (value: number, digits: number): string => {
   const rounded = value.toExponential(digits - 1);
   const [mantissa = '', exponent] = value.toExponential(40).split('e');
@@ -54,7 +55,8 @@ const zero = { digits: '0', exponent: 0 };
 
 /** Writes a float of 4 or 8 bytes as PostgreSQL prints `real` and `double precision`. */
 export const writeFloat = (out: CopyText, value: number, size: number): void => {
-  // SQL Server has neither, so the bytes are damaged; the search for the shortest digits would never end on NaN.
+  // SQL Server has no NaN or infinity, so the bytes are corrupt. The search for the shortest digits would
+  // never end on NaN.
   if (!Number.isFinite(value)) throw new RangeError(`invalid float value ${value}`);
   const sign = value < 0 || Object.is(value, -0) ? '-' : '';
   const precision = size === 8 ? double : single;

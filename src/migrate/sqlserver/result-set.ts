@@ -10,9 +10,9 @@ export type ReadProgress = { rows: number; losses: Losses[] };
 export const newReadProgress = (): ReadProgress => ({ rows: 0, losses: [] });
 
 export type ReadOptions = {
-  /** By column, what becomes of characters that PostgreSQL can't hold. */
+  /** For each column, how to handle characters that PostgreSQL cannot store. */
   readonly unstorable?: readonly Unstorable[];
-  /** About how long a block is. */
+  /** Approximate size of each output block, in bytes. */
   readonly blockBytes?: number;
 };
 
@@ -22,7 +22,10 @@ type Parser = {
   readonly rules: readonly Unstorable[];
   /** How the values of each column are read. */
   columns: readonly ReadValue[];
-  /** Losses of the current row: where its end has not come yet, the whole row is read again. */
+  /**
+   * Losses in the current row. They are counted only once the row is complete, because a partial row is
+   * parsed again.
+   */
   readonly noted: { column: number; kind: keyof Losses }[];
   /** The first error. The rest of the response is still read, so that the session stays usable. */
   failure?: SqlServerError;
@@ -70,14 +73,14 @@ const takeColumns = (parser: Parser, from: Buffer, at: number): number => {
   return end;
 };
 
-/** The server refused a statement, or failed at it. */
+/** Parses an ERROR token, which the server sends when it rejects a statement or fails to run it. */
 const readError = (from: Buffer, at: number): SqlServerError => {
   // Length, number, state, class, then the message with its length.
   const message = from.toString('utf16le', at + 11, at + 11 + 2 * from.readUInt16LE(at + 9));
   return new SqlServerError(message, from.readInt32LE(at + 3));
 };
 
-/** Tokens whose length is not told by two bytes behind their first: DONE, DONEPROC, DONEINPROC, RETURNSTATUS. */
+/** Sizes of the tokens that have no two-byte length field: DONE, DONEPROC, DONEINPROC and RETURNSTATUS. */
 const tokenSizes: Readonly<Record<number, number>> = { 253: 13, 254: 13, 255: 13, 121: 5 };
 
 const colMetadata = 0x81;
@@ -85,7 +88,10 @@ const row = 0xd1;
 const rowWithBitmap = 0xd2;
 const error = 0xaa;
 
-/** Takes the token at `at` ([MS-TDS] 2.2.7) and answers where it ends. @throws `incomplete` @throws ExpectedError */
+/**
+ * Parses the token at `at` ([MS-TDS] 2.2.7) and returns its end offset. @throws `incomplete` @throws
+ * ExpectedError
+ */
 const takeToken = (parser: Parser, from: Buffer, at: number): number => {
   const type = from[at] ?? 0;
   if (type === row || type === rowWithBitmap) return takeRow(parser, from, at + 1, type === rowWithBitmap);
@@ -102,7 +108,7 @@ const takeToken = (parser: Parser, from: Buffer, at: number): number => {
   return end;
 };
 
-/** Takes every token that is there whole, and answers where the first one begins that is not. */
+/** Parses every complete token, and returns the offset of the first incomplete one. */
 const takeTokens = (parser: Parser, from: Buffer): number => {
   const { out, noted } = parser;
   let at = 0;
@@ -125,8 +131,8 @@ const takeTokens = (parser: Parser, from: Buffer): number => {
 };
 
 /**
- * The rows of an answer as COPY text, in blocks of whole rows. `message` is what comes over the wire, in packets of any
- * size; memory holds a packet, a row and a block. `reading` tells how far it is.
+ * Converts a TDS response to COPY text, in blocks of complete rows. `message` yields packets of any size;
+ * memory use is bounded by a packet, a row and a block. `reading` is updated with the progress.
  * @throws SqlServerError @throws ExpectedError for a column that must be converted in the query
  */
 export async function* copyTextOf(
@@ -136,11 +142,11 @@ export async function* copyTextOf(
 ): AsyncGenerator<Buffer> {
   const out = openCopyText();
   const parser: Parser = { out, reading, rules, columns: [], noted: [] };
-  // Several packets are parsed at once: the row that the last one cuts off is read again. A long value comes in many packets: it
-  // is looked at again when twice as much is there.
+  // Parses several packets at once, because a row cut off by the last packet must be parsed again. If a long
+  // value spans many packets, parsing is retried once the buffered input has doubled.
   const parsedAtOnce = Math.min(blockBytes, 1 << 18);
   let wanted = parsedAtOnce;
-  // One buffer takes all packets: with new ones a fifth of the CPU went into collecting garbage.
+  // One buffer is reused for all packets; allocating new ones spent a fifth of the CPU on garbage collection.
   let input = Buffer.alloc(0);
   let waiting = 0;
   const parse = (): void => {

@@ -1,6 +1,9 @@
 import type { SqlServer } from './connection.ts';
 
-/** A row of a catalog view, by the names given to its expressions. NULL is the empty string, which no name or type is. */
+/**
+ * A row of a catalog view, keyed by expression name. NULL becomes the empty string, which is never a valid
+ * name or type.
+ */
 export type Row<Name extends string> = Readonly<Record<Name, string>>;
 
 /** Runs `SELECT expressions rest`. */
@@ -16,7 +19,7 @@ export const select = async <Name extends string>(
   );
 };
 
-/** The same, grouped by the expression `object`. */
+/** Runs `select` and returns a lookup of the rows by their `object` value. */
 export const selectByObject = async <Name extends string>(
   server: SqlServer,
   expressions: Readonly<Record<Name | 'object', string>>,
@@ -26,5 +29,5 @@ export const selectByObject = async <Name extends string>(
   return (object) => groups.get(object) ?? [];
 };
 
-/** Most servers return `bit`, some a number. */
+/** Parses a catalog flag, which most servers return as `bit` and some as a number. */
 export const isTrue = (value: string | undefined): boolean => value === 't' || value === '1';

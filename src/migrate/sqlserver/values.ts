@@ -12,31 +12,34 @@ import {
 } from './copy-text.ts';
 import { writeFloat } from './floats.ts';
 
-// How the bytes of SQL Server's values ([MS-TDS] 2.2.5.5) read in PostgreSQL's COPY text. What PostgreSQL can't hold is
-// counted where it stands, because a loss that nobody has counted is one that nobody has accepted.
+// Converts SQL Server's binary values ([MS-TDS] 2.2.5.5) to PostgreSQL's COPY text. Values that PostgreSQL
+// cannot store exactly are counted per column, so that every loss can be reviewed and accepted.
 
 /** Writes the value of `size` bytes at `at`. */
 export type WriteValue = (out: CopyText, from: Buffer, at: number, size: number) => void;
 
 /**
- * What was met in a column that PostgreSQL can't hold as it is: `cut`, instants whose seventh digit of a second was cut
- * off; `unstorable`, texts with U+0000 or with half a surrogate pair.
+ * Counts of a column's values that PostgreSQL cannot store exactly. `cut`: times whose seventh fractional
+ * digit was truncated. `unstorable`: strings with U+0000 or an unpaired surrogate.
  */
 export type Losses = Record<'cut' | 'unstorable', number>;
 
 /** Counts one value that cannot be stored unchanged. */
 export type CountLoss = (kind: keyof Losses) => void;
 
-/** What becomes of characters that PostgreSQL can't hold: left out, or written as six ones, `\u0000`. */
+/**
+ * How to handle characters that PostgreSQL cannot store: remove them, or write a six-character escape such as
+ * `\u0000`.
+ */
 export type Unstorable = 'strip' | 'escape';
 
 export const writeBit: WriteValue = (out, from, at) => writeByte(out, from[at] ? 116 : 102);
 
-/** A whole number of 1 (unsigned), 2, 4 or 8 bytes. */
+/** Writes an integer of 1 (unsigned), 2, 4 or 8 bytes. */
 export const writeInteger: WriteValue = (out, from, at, size) => {
   if (size === 8) {
     const high = from.readInt32LE(at + 4);
-    // Up to 2^53 a number is exact.
+    // A JavaScript number is exact only up to 2^53; larger and negative values use bigint.
     if (high < 0 || high >= 0x200000) return writeAscii(out, String(from.readBigInt64LE(at)));
     return writeUnsigned(out, high * 4294967296 + from.readUInt32LE(at));
   }
@@ -45,7 +48,7 @@ export const writeInteger: WriteValue = (out, from, at, size) => {
   writeUnsigned(out, Math.abs(value));
 };
 
-/** Ten-thousandths in 4 bytes, or in 8 with the higher half first. */
+/** Writes a money value, encoded as ten-thousandths in 4 bytes, or in 8 with the high half first. */
 export const writeMoney: WriteValue = (out, from, at, size) => {
   if (size === 4) {
     const units = from.readInt32LE(at);
@@ -58,7 +61,9 @@ export const writeMoney: WriteValue = (out, from, at, size) => {
   writeBigFixedPoint(out, units < 0n, units < 0n ? -units : units, 4);
 };
 
-/** A byte for the sign, then up to four words of 32 bits, the lowest first. */
+/**
+ * Returns a writer for decimals, encoded as a sign byte and up to four 32-bit words, least significant first.
+ */
 export const decimalWriter =
   (scale: number): WriteValue =>
   (out, from, at, size) => {
@@ -84,7 +89,10 @@ const unsigned = (from: Buffer, at: number, size: number): number => {
 
 const writeTwo = (out: CopyText, value: number): void => writePadded(out, value, 2);
 
-/** Days since 0001-01-01 in the Gregorian calendar. Years are counted from March, so that leap days end them. */
+/**
+ * Writes a Gregorian date from days since 0001-01-01. Years are counted from March, so that the leap day is
+ * the last day of a year.
+ */
 const writeDays = (out: CopyText, days: number): void => {
   const fromMarch = days + 306;
   const era = (fromMarch / 146097) | 0;
@@ -103,8 +111,8 @@ const ticksPerSecond = 1e7;
 const ticksPerDay = 864e9;
 
 /**
- * A time of day from steps of 100 ns. PostgreSQL has 1 µs and would round up, at the end of a year into the next one:
- * the seventh digit is cut off, and counted.
+ * Writes a time of day from 100 ns ticks. PostgreSQL has 1 µs precision and would round up, possibly into the
+ * next year, so the seventh digit is truncated and counted as a loss.
  */
 const writeClock = (out: CopyText, ticks: number, note: CountLoss): void => {
   const seconds = Math.floor(ticks / ticksPerSecond);
@@ -124,13 +132,13 @@ const writeClock = (out: CopyText, ticks: number, note: CountLoss): void => {
   writePadded(out, micros, width);
 };
 
-/** Ticks for one unit of a scale from 0 to 7. */
+/** Number of 100 ns ticks per unit, indexed by scale (0 to 7). */
 const ticksOf = [1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1];
 
 const ticksFrom = (from: Buffer, at: number, size: number, scale: number): number =>
   unsigned(from, at, size) * (ticksOf[scale] ?? 1);
 
-/** 1900-01-01, from which `datetime` and `smalldatetime` count. */
+/** The epoch of `datetime` and `smalldatetime`, 1900-01-01, in days since 0001-01-01. */
 const epoch1900 = 693_595;
 
 /** `smalldatetime` in 4 bytes: days and minutes; `datetime` in 8: days and 300ths of a second, shown as milliseconds. */
@@ -161,7 +169,10 @@ export const datetime2Writer =
     writeClock(out, ticksFrom(from, at, size - 3, scale), note);
   };
 
-/** The instant, in UTC as it travels; its offset is read as a column of its own. */
+/**
+ * Returns a writer for `datetimeoffset`, which is transmitted and written in UTC. The offset is read as a
+ * separate column.
+ */
 export const datetimeOffsetWriter =
   (scale: number, note: CountLoss): WriteValue =>
   (out, from, at, size) => {
@@ -171,7 +182,9 @@ export const datetimeOffsetWriter =
     writeAscii(out, '+00');
   };
 
-/** The first three groups travel with their lowest byte first. */
+/**
+ * Byte order of a GUID's text form (-1 is a hyphen). The first three groups are transmitted little-endian.
+ */
 const guidOrder = [3, 2, 1, 0, -1, 5, 4, -1, 7, 6, -1, 8, 9, -1, 10, 11, 12, 13, 14, 15];
 
 export const writeGuid: WriteValue = (out, from, at) => {
@@ -193,11 +206,14 @@ const writeUnstorable = (out: CopyText, code: number, rule: Unstorable): void =>
   if (rule === 'escape') writeAscii(out, `\\\\u${code.toString(16).padStart(4, '0')}`);
 };
 
-/** UTF-16. U+0000 and halves of surrogate pairs follow `rule`; a text that has any is counted once. */
+/**
+ * Returns a writer for UTF-16 text. U+0000 and unpaired surrogates are handled by `rule`, and count as one
+ * loss per value.
+ */
 export const utf16Writer =
   (note: CountLoss, rule: Unstorable): WriteValue =>
   (out, from, at, size) => {
-    // A unit takes three bytes at most, a character that is written as six ones seven.
+    // A two-byte code unit needs at most three bytes of UTF-8, or seven if it is escaped.
     reserve(out, 3.5 * size + 65_536);
     const end = at + size;
     let isWhole = true;
@@ -218,7 +234,7 @@ export const utf16Writer =
     if (!isWhole) note('unstorable');
   };
 
-/** Text in a code page of one byte a character: `points` has the code point of each. */
+/** Returns a writer for text in a single-byte code page. `points` maps each byte to its code point. */
 export const singleByteWriter =
   (points: Uint16Array, note: CountLoss, rule: Unstorable): WriteValue =>
   (out, from, at, size) => {
@@ -235,7 +251,7 @@ export const singleByteWriter =
     if (!isWhole) note('unstorable');
   };
 
-/** Text in a code page of several bytes a character, or in UTF-8. */
+/** Returns a writer for text in a multi-byte code page or UTF-8. */
 export const multiByteWriter = (encoding: string, note: CountLoss, rule: Unstorable): WriteValue => {
   const decoder = new TextDecoder(encoding);
   const write = utf16Writer(note, rule);

@@ -27,16 +27,19 @@ import { proofOf, repeatSwitch, runSwitch } from './repeat.ts';
 import { requireStandstill, writtenSince } from './standstill.ts';
 
 type CutoverRequest = MigrateRequest & {
-  /** Commands of the shell. */
+  /** Shell commands that freeze and thaw the source. */
   readonly freeze: string;
   readonly thaw: string;
   /** Points the applications at the target. Undefined in a rehearsal, which thaws the source instead. */
   readonly switch: string | undefined;
-  /** Repeats a failed switch although the target was written since its proof. */
+  /** Whether to repeat a failed switch even though the target was written after its proof. */
   readonly acceptTargetChanges?: boolean | undefined;
-  /** How long the last changes and their proof may take, once the source is frozen. */
+  /** Time limit for copying and verifying the last changes once the source is frozen, in milliseconds. */
   readonly maxFreezeMs: number;
-  /** Repeats the whole comparison during the freeze, instead of reusing what still holds. */
+  /**
+   * Whether to repeat the whole comparison during the freeze, instead of reusing results that are still
+   * valid.
+   */
   readonly fullProof?: boolean | undefined;
 };
 
@@ -82,14 +85,17 @@ const proveLive = async (
 
 type Frozen = { readonly proven: Proven; readonly copied: Copied; readonly proof: Proof };
 
-/** Copies the last changes of a frozen source, completes the proof, and checks that the source stood still meanwhile. */
+/**
+ * Copies the last changes of a frozen source, completes the proof, and checks that the source did not change
+ * meanwhile.
+ */
 const proveLastChanges = async (
   deps: ValidateDeps,
   held: LeasedMigration,
   { request, before, server }: { request: CutoverRequest; before: Evidence; server: SqlServer },
 ): Promise<Frozen> => {
   const { plan } = request;
-  // Writes up to here are copied, so the freeze that is signed begins now.
+  // Writes up to this point are copied, so the certified freeze period starts now.
   const from = deps.clock();
   const copied = await copyAll(deps, held, request, { server });
   if (copied.conflict) throw new ConflictError(copied.conflict);
@@ -112,7 +118,10 @@ const proveLastChanges = async (
   };
 };
 
-/** Gives `work` so much time. Where it fails or is late: `otherwise`, at once; what it still does then is waited for. */
+/**
+ * Runs `work` with a timeout. If it fails or times out, calls `otherwise` immediately, then waits for `work`
+ * to finish and rethrows.
+ */
 const within = async <Result>(
   ms: number,
   words: string,
@@ -120,7 +129,7 @@ const within = async <Result>(
 ): Promise<Result> => {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    // A longer delay would fire at once.
+    // setTimeout fires immediately for a delay above 2^31 - 1 ms.
     timer = setTimeout(() => reject(new ExpectedError(words, 1)), Math.min(ms, 2 ** 31 - 1));
   });
   try {
@@ -133,7 +142,7 @@ const within = async <Result>(
   }
 };
 
-/** Freezes the source, takes its last changes and proves them; thaws it where that fails or takes too long. */
+/** Freezes the source, then copies and verifies its last changes. Thaws it if that fails or times out. */
 const proveFrozen = async (
   deps: ValidateDeps,
   held: LeasedMigration,
@@ -160,10 +169,12 @@ const proveFrozen = async (
     await thaw(error);
     throw error;
   }
-  // Only now: a thaw that overtook the freeze would leave the source frozen.
+  // The timeout starts only after the freeze command ends: a thaw that ran before it finished would leave the
+  // source frozen.
   const words = `The last changes took longer than ${request.maxFreezeMs / 1_000} s. The source was thawed and nothing was switched`;
   const frozen = await within(request.maxFreezeMs, words, { work: lastChanges(), otherwise: thaw });
-  // After a real cutover the source stays frozen: a kill now leaves a source without writers, never two databases with them.
+  // After a real cutover the source stays frozen, so that a crash from here on can never leave both databases
+  // writable.
   await (request.switch === undefined ? guard.thaw() : guard.keepFrozen());
   return frozen;
 };
@@ -183,7 +194,7 @@ const firstCutover = async (
   request: CutoverRequest,
 ): Promise<Proven> => {
   const { name } = request.plan;
-  // An earlier cutover lost its machine, and nobody thawed the source.
+  // An earlier cutover lost its machine and left the source frozen.
   if (held.record.phase === 'frozen') {
     await runHook('The --thaw command', request.thaw, held.lock());
     await advance(held, 'thaw');
@@ -201,7 +212,7 @@ const firstCutover = async (
     return proven;
   }
   await advance(held, 'switch', { also, proof }).catch((cause: unknown) => {
-    // It may have been recorded, and the response lost: the next call sees which.
+    // The switch may have been committed and only the response lost; the next cutover finds out.
     const words = 'The switch could not be recorded, and THE SOURCE STAYS FROZEN. Run `cutover` again';
     throw new ExpectedError(words, 1, { cause });
   });
@@ -219,9 +230,9 @@ const firstCutover = async (
 type AlreadySwitched = { readonly jws: string; readonly isRepeated: boolean };
 
 /**
- * Takes the applications from the source to the target: copies and proves while the source is in use, freezes it, copies and
- * proves the last changes, and switches. If that fails or takes too long, the source is thawed. For a target that was
- * already switched, see `repeatSwitch`.
+ * Moves the applications from the source to the target: copies and verifies while the source is in use,
+ * freezes it, copies and verifies the last changes, and switches. If that fails or times out, the source is
+ * thawed. For a target that was already switched, see `repeatSwitch`.
  * @throws UnequalError @throws ExpectedError
  */
 export const cutOver = (deps: ValidateDeps, request: CutoverRequest): Promise<Proven | AlreadySwitched> =>

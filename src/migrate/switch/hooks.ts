@@ -3,9 +3,10 @@ import { once } from 'node:events';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { RecordLock } from '../state/record.ts';
 
-// A hook is a shell command for what only the bank knows how to do: stop the applications' writes, allow them again, point
-// the applications at another database. It may be called twice. A hook outlives a killed command, so its shell inherits the
-// target's lock: otherwise a late thaw or switch could land in the middle of the next command.
+// A hook is a shell command that the operator supplies to stop the applications' writes, allow them again, or
+// point the applications at another database. It may be called twice. A hook keeps running if Lastro is
+// killed, so its shell inherits the target's lock; otherwise a late thaw or switch could take effect during
+// the next command.
 
 /**
  * Runs the hook in `$1`. Only the outer shell holds descriptor 3, so a daemon that the hook starts does not keep it open. The
@@ -26,8 +27,9 @@ export const runHook = (what: string, command: string, lock?: RecordLock): Promi
   succeeded(what, spawn('sh', ['-c', holding, 'sh', command], { stdio: ['ignore', 2, 2, lock ?? 'ignore'] }));
 
 /**
- * Starts a process that outlives this one and thaws the source once its standard input is closed without a word, however
- * that happens. The freeze holds that input open too, so the thaw cannot overtake it.
+ * Starts a watchdog process that outlives this one and thaws the source if its standard input closes without
+ * a message, for any reason. The freeze hook also holds that input open, so the thaw cannot run before the
+ * freeze ends.
  */
 export const guardThaw = (command: string, lock?: RecordLock) => {
   const guard = spawn('sh', ['-c', `read word && exit 0; ${holding}`, 'sh', command], {
@@ -36,7 +38,7 @@ export const guardThaw = (command: string, lock?: RecordLock) => {
     stdio: ['pipe', 2, 2, lock ?? 'ignore'],
   });
   const ended = succeeded('THE SOURCE MAY STILL BE FROZEN: the --thaw command', guard);
-  // Reported by `end`.
+  // A failure is reported through the promise that `end` returns.
   ended.catch(() => {});
   guard.stdin?.on('error', () => {});
   const end = (word: string): Promise<void> => {
@@ -50,7 +52,7 @@ export const guardThaw = (command: string, lock?: RecordLock) => {
         'The --freeze command',
         spawn('sh', ['-c', holding, 'sh', hook], { stdio: ['ignore', 2, 2, guard.stdin] }),
       ),
-    /** The source stays frozen, whatever happens next. */
+    /** Stops the watchdog without thawing, so that the source stays frozen whatever happens next. */
     keepFrozen: () => end('keep\n'),
     /** Thaws the source, and waits for it. @throws ExpectedError if the hook fails */
     thaw: () => end(''),

@@ -4,7 +4,7 @@ import type { PlanColumn } from '../plan/plan-file.ts';
 import { isText } from '../plan/types.ts';
 import { baseOf } from '../tsql/typed.ts';
 
-// Values of the target in T-SQL, including those that the target stores as text or in two columns.
+// Converts target values to T-SQL literals, including those that the target stores as text or in two columns.
 
 /** `2026-12-17 13:00:00.5+00` at -180 minutes is `2026-12-17T10:00:00.5-03:00`. */
 const withOffset = (instant: string, minutes: number): string | undefined => {
@@ -44,7 +44,8 @@ export const writeBackLiteral = (
   if (base === 'hierarchyid') return `hierarchyid::Parse(${textLiteral(value)})`;
   if (base === 'geography' || base === 'geometry')
     return `${base}::STGeomFromText(${textLiteral(value)}, ${Number(companion ?? (base === 'geography' ? 4326 : 0))})`;
-  // What any other `read` did cannot be undone, and a type that was changed in the plan may hold anything.
+  // A custom `read` conversion cannot be reversed, and a column whose type was changed in the plan may hold
+  // any value.
   if (column.read !== undefined) return undefined;
   const isPlain = isText(column.type) || /^(\\x)?[\w.:+ -]*$/.test(value);
   const isNumeric = /int$|money$|^(decimal|numeric|float|real)$/.test(base);

@@ -39,12 +39,12 @@ import type { WriteBack } from './write-back.ts';
 export type RolledBack =
   /** The tables that were dropped. */
   | { readonly removed: readonly string[] }
-  /** The applications had worked with the target: statements that take its changes back to the source. */
+  /** After the switch: the statements that apply the target's changes to the source. */
   | WriteBack;
 
 type RollbackRequest = MigrateRequest & {
   readonly thaw?: string | undefined;
-  /** The caller wants the target's changes, so the copy must not be removed. */
+  /** Whether the caller wants only the script of the target's changes, so the copy must not be removed. */
   readonly scriptOnly?: boolean;
 };
 
@@ -56,7 +56,10 @@ const notCreated = (targetName: string, { name }: Plan, foreign: readonly string
       'Check the target. If it is the right one, drop them yourself or run `lastro migrate adopt` first',
   );
 
-/** A target without a record has nothing to remove. @throws ExpectedError if it looks like the wrong one */
+/**
+ * Checks a target that has no migration record, and so nothing to remove. @throws ExpectedError if it appears
+ * to be the wrong target
+ */
 const requireNothingThere = async (
   { target, targetName }: MigrateDeps,
   plan: Plan,
@@ -70,7 +73,10 @@ const requireNothingThere = async (
   if (foreign.length > 0) throw notCreated(targetName, plan, foreign);
 };
 
-/** Anything may have been put into a schema, so PostgreSQL decides whether it is empty. */
+/**
+ * Drops a schema if it is empty. It may contain any kind of object, so the check is left to PostgreSQL's
+ * RESTRICT.
+ */
 const dropIfEmpty = async (tx: Tx, { identity }: TargetObject): Promise<void> => {
   await tx.query('SAVEPOINT schema');
   await tx.query(`DROP SCHEMA ${identity} RESTRICT`).catch(async (error: unknown) => {
@@ -81,9 +87,9 @@ const dropIfEmpty = async (tx: Tx, { identity }: TargetObject): Promise<void> =>
 };
 
 /**
- * Drops the relations and collations of the plans, what their `ddl/` and `views/` created, and the migration's schemas that
- * are empty then. Returns the tables.
- * @throws ExpectedError if any is not the migration's own, or other objects depend on it
+ * Drops the plans' relations and collations, the objects that their `ddl/` and `views/` created, and the
+ * migration's schemas that are then empty. Returns the dropped tables.
+ * @throws ExpectedError if the migration does not own one of them, or other objects depend on it
  */
 const removeObjects = async (
   tx: Tx,
@@ -102,10 +108,10 @@ const removeObjects = async (
   const relations = await relationsNamed(tx, plans.flatMap(relationsOf));
   const foreign = relations.filter((each) => !isOwned(each)).map(({ identity }) => identity);
   if (foreign.length > 0) throw notCreated(targetName, plan, foreign);
-  // The next run runs the files again, so what else they created must go too.
+  // The next run executes the SQL files again, so the other objects that they created must be dropped too.
   const others = fromFiles.filter(({ type }) => type !== 'schema');
   const dropped = [...relations, ...others, ...(await collationsOf(tx, plan)).filter(isOwned)];
-  // Until the end of the transaction, nothing new can come to depend on them.
+  // Locks the relations, so that no new dependents can be created before the transaction ends.
   for (const { type, identity } of dropped)
     if (type === 'table' || type === 'view') await tx.query(`LOCK TABLE ${identity}`);
   const dependents = [
@@ -125,7 +131,10 @@ const removeObjects = async (
   return removed;
 };
 
-/** Shows a phase in the installation, unless it has moved on to another target. Returns whether it did. */
+/**
+ * Mirrors a phase to the installation's database, unless the migration has moved to another target. Returns
+ * whether it was mirrored.
+ */
 const showPhase = async (deps: MigrateDeps, locked: LockedMigration, phase: Phase): Promise<boolean> => {
   const { known, record, run } = locked;
   if (!known || (known.targetId ?? record?.id) !== record?.id || isLiveElsewhere(deps, locked)) return false;
@@ -149,7 +158,7 @@ const removeCopy = async (
       `This installation has no migration ${name}. Use one that has copied to ${deps.targetName}`,
     );
   if (record.phase === 'frozen' && isLiveElsewhere(deps, locked)) {
-    // The freeze now belongs to that cutover.
+    // The freeze now belongs to the cutover to the other target.
     if (request.thaw !== undefined)
       throw refusal(
         `${name} has since been switched over to ${locked.known?.target}, so its source must stay frozen. Run the command without --thaw`,
@@ -175,7 +184,10 @@ const removeCopy = async (
   return { removed };
 };
 
-/** The target's changes are its differences from the staged text, which only the installation of the cutover has. */
+/**
+ * Checks that the staged text is in the store. The target's changes are computed against it, and only the
+ * installation that ran the cutover has it.
+ */
 const requireStagedText = async ({ store }: MigrateDeps, record: MigrationRecord): Promise<void> => {
   const missing = new Set(
     Object.values(proofOf(record).tables).flatMap(({ ranges }) => ranges.map(({ objectKey }) => objectKey)),
@@ -189,8 +201,8 @@ const requireStagedText = async ({ store }: MigrateDeps, record: MigrationRecord
 };
 
 /**
- * Before the switch: removes the copy from the target, and thaws a source that a lost cutover left frozen. After it:
- * changes nothing, and returns the target's changes as T-SQL for the source.
+ * Before the switch, removes the copy from the target and thaws a source that an interrupted cutover left
+ * frozen. After the switch, changes nothing and returns the target's changes as T-SQL for the source.
  */
 export const rollBack = (deps: MigrateDeps, request: RollbackRequest): Promise<RolledBack> =>
   withLockedMigration(deps, request, 'rollback', async (locked) => {

@@ -9,8 +9,9 @@ import type { Proof } from '../state/record.ts';
 import { type WriteBack, writeBackOf } from './write-back.ts';
 
 /**
- * Turns off the triggers and foreign keys that the changed tables would set off, and puts each back into the state it had.
- * Those that are disabled already are not touched, and an untrusted key is not validated.
+ * Builds the statements that disable the triggers and foreign keys affected by the changed tables, and those
+ * that restore their previous state. Already disabled ones are skipped, and an untrusted key is not
+ * validated.
  */
 const suspensions = (
   { tables }: SourceModel,
@@ -75,7 +76,8 @@ export const rollbackScript = async (
     statements: [
       ...omitted.map((words) => `PRINT ${textLiteral(`Not restored: ${words}`)};`),
       'SET XACT_ABORT ON;',
-      // sqlcmd turns it off, and then cannot write to tables with filtered indexes or indexed computed columns.
+      // sqlcmd turns QUOTED_IDENTIFIER off, which blocks writes to tables with filtered indexes or indexed
+      // computed columns.
       'SET QUOTED_IDENTIFIER ON;',
       'BEGIN TRANSACTION;',
       ...suspended.map(({ before }) => before),

@@ -33,7 +33,10 @@ export async function* linesIn(text: AsyncIterable<Buffer>): AsyncGenerator<stri
   for await (const block of alignToRows(text)) yield* block.toString().split('\n').slice(0, -1);
 }
 
-/** Without a key, only new rows can be identified. Undefined if rows were also changed or deleted. */
+/**
+ * Returns the rows inserted into a table without a key. Returns undefined if rows were also changed or
+ * deleted, since those cannot be identified.
+ */
 const insertedRows = async (
   { target, store }: Deps,
   table: PlanTable,
@@ -73,7 +76,7 @@ export const changedPairs = async (
   return pairs;
 };
 
-/** Latin-1, whose letters every Western code page has. */
+/** Matches strings that use only Latin-1, whose letters exist in every Western code page. */
 const western = /^[^\u0100-\u{10ffff}]*$/u;
 
 /** The assignments for the columns that differ between two lines, or for all if there is no earlier one. */
@@ -113,7 +116,7 @@ const assignmentsOf = (
   );
 };
 
-/** T-SQL that brings a table of the source to what the target has now. */
+/** Builds the T-SQL that applies the target's changes of one table to the source. */
 export const writeBackOf = async (
   deps: Deps,
   table: PlanTable,

@@ -1,9 +1,10 @@
 /**
- * Where in a block of whole rows, which are in order, the first one begins that `isBehind` says yes to. Looks at a few
- * rows only.
+ * Returns the offset of the first row for which `isBehind` is true, by binary search in a block of complete,
+ * sorted rows.
  */
 export const cutAt = (block: Buffer, isBehind: (line: string) => boolean): number => {
-  // Rows that begin before `low` are not behind, those that begin at `high` or later are.
+  // Invariant: `isBehind` is false for rows that start before `low`, and true for rows that start at or after
+  // `high`.
   let low = 0;
   let high = block.length;
   while (low < high) {
@@ -16,7 +17,7 @@ export const cutAt = (block: Buffer, isBehind: (line: string) => boolean): numbe
   return low;
 };
 
-/** How many rows a block of whole rows has. */
+/** Counts the rows in a block of complete rows. */
 export const countRows = (block: Buffer): number => {
   let rows = 0;
   for (let at = block.indexOf(10); at >= 0; at = block.indexOf(10, at + 1)) rows++;
@@ -41,7 +42,10 @@ export async function* coalesceBlocks(
   if (bytes > 0) yield group;
 }
 
-/** Splits a text that arrives in chunks of any size into blocks of complete rows, of about `most` bytes at most. */
+/**
+ * Splits a text that arrives in chunks of any size into blocks of complete rows, of at most about `maxBytes`
+ * bytes.
+ */
 export async function* alignToRows(pieces: AsyncIterable<Buffer>, most = 1 << 20): AsyncGenerator<Buffer> {
   let begun: Buffer[] = [];
   for await (const whole of pieces)
@@ -54,6 +58,6 @@ export async function* alignToRows(pieces: AsyncIterable<Buffer>, most = 1 << 20
       }
       begun.push(piece.subarray(end));
     }
-  // A file's last line may have no end.
+  // A file's last line may lack a line break.
   if (begun.some(({ length }) => length > 0)) yield Buffer.concat(begun);
 }

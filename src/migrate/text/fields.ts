@@ -1,4 +1,4 @@
-/** The letters behind a backslash in COPY's text format, and what they stand for. */
+/** The characters that backslash escapes stand for in COPY's text format, by escape letter. */
 const unescaped: Readonly<Record<string, string>> = {
   b: '\b',
   f: '\f',
@@ -23,7 +23,7 @@ export const linesOf = async (blocks: AsyncIterable<Buffer> | Iterable<Buffer>):
     .split('\n')
     .slice(0, -1);
 
-/** The last line of a block of whole rows, without its end. */
+/** Returns the last line of a block of complete rows, without its line break. */
 export const lastLineOf = (block: Buffer): string => {
   const end = block.length - 1;
   return block.toString('utf8', end > 0 ? block.lastIndexOf(10, end - 1) + 1 : 0, end);

@@ -3,14 +3,14 @@ import { createHash, type Hash, hash } from 'node:crypto';
 type HashedRows = { readonly rows: number; readonly sha256: string };
 
 /**
- * Counts and hashes the rows of a text in any order, for what has none: views, and tables without a key. Each row's SHA-256 is
- * added up as eight whole numbers of 32 bits; a row that is there twice counts twice. It finds mistakes; somebody who could
- * choose the rows could find others with the same sum.
+ * Counts rows and computes an order-independent hash of them, for views and tables without a key. The rows'
+ * SHA-256 digests are summed as eight 32-bit integers, so duplicates count twice. This detects mistakes, but
+ * an attacker who chooses the rows could produce a collision.
  */
 export const hashRows = async (blocks: AsyncIterable<Buffer>): Promise<HashedRows> => {
   const sums = new Uint32Array(8);
   let rows = 0;
-  /** Of a row that goes on in the next block. */
+  /** Partial hash of a row that continues in the next block. */
   let begun: Hash | undefined;
   for await (const block of blocks) {
     let start = 0;

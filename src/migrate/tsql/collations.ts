@@ -14,10 +14,13 @@ export const isBinaryCollation = (collation: string): boolean => /_BIN2?(_|$)/i.
 /** A deterministic collation that knows all letters, whatever the locale of the target database. */
 export const unicodeCollation = '"und-x-icu"';
 
-/** A string under the database's collation, which gives way to that of a key column when the two are combined later. */
+/**
+ * Applies the database's default collation to a string, so that a key column's collation takes precedence if
+ * the two are combined later.
+ */
 export const uncollatedSql = (sql: string): string => `(${sql} COLLATE "default")`;
 
-/** The target's collation for one of SQL Server. */
+/** Returns the target collation that corresponds to a SQL Server collation. */
 export const targetCollation = (schema: string, collation: string): string => {
   if (isBinaryCollation(collation)) return '"C"';
   if (ignoresCase(collation))

@@ -14,7 +14,7 @@ import {
   type Typed,
 } from './typed.ts';
 
-// Type conversions, after "CAST and CONVERT (Transact-SQL)".
+// Type conversions, following the reference page "CAST and CONVERT (Transact-SQL)".
 
 /** A string constant in PostgreSQL. */
 export const stringSql = (text: string): string =>
@@ -34,7 +34,7 @@ export const withOneCollation = (operands: readonly string[]): string[] =>
 export const quotientSql = (dividend: string, divisor: string, scale: number): string =>
   `(div(${dividend} * 1e${scale}, ${divisor}) * 1e-${scale})`;
 
-/** A date or time as a `timestamp`; a `datetimeoffset` in its own offset. */
+/** Converts a date or time to a `timestamp`. A `datetimeoffset` becomes the local time at its own offset. */
 export const timestampSql = ({ sql, type, companion }: Typed): string => {
   if (type === 'date') return `${sql}::timestamp`;
   if (familyOf(type) === 'time') return `(date '1900-01-01' + ${sql})`;
@@ -67,7 +67,8 @@ const dateFields: Readonly<Record<string, readonly [field: string, digits: numbe
 const dateFormat = (type: string, style: number | undefined): string | undefined => {
   const format = dateStyles[style ?? (type === 'date' ? 23 : 0)];
   if (type === 'date') return format?.startsWith('HH') ? undefined : format?.replace(/ .*/, '');
-  // The other types print their own number of fractional digits, and an offset.
+  // Other types print their own number of fractional digits, or an offset, so they are supported only in
+  // formats without these.
   if (/^(small)?datetime$/.test(type) || !format?.includes('HH')) return format;
   return baseOf(type) === 'datetime2' && !format.includes('MS') ? format : undefined;
 };
@@ -87,7 +88,10 @@ const dateText = (scope: Scope, value: Typed, style: number | undefined): string
   return `(${parts.join(' || ')})`;
 };
 
-/** A number that does not fit becomes `*` if it is a small integer, and is an error otherwise. */
+/**
+ * Converts a number to text. As in SQL Server, a small integer that does not fit becomes `*`, and any other
+ * overflow is an error.
+ */
 const numberText = (value: Typed, type: string, style = 0): string => {
   const family = familyOf(value.type);
   const [precision, scale] = digitsOf(value);
@@ -108,7 +112,8 @@ const anyText = (scope: Scope, value: Typed, type: string, style: number | undef
   if (family === 'guid') return lengthOf(type) >= 36 ? `upper(${value.sql}::text)` : undefined;
   if (isNumber(value.type)) return numberText(value, type, style);
   if (family !== 'text') return undefined;
-  // Characters outside the code page become `?` or a similar letter.
+  // Narrowing from Unicode is not translated, because SQL Server replaces characters outside the code page
+  // with `?` or a similar letter.
   const isNarrowed = isUnicode(value.type) && !isUnicode(type);
   return isNarrowed && !/^[ -ÿ]*$/.test(value.literal ?? 'Ā') ? undefined : paddedSql(value);
 };
@@ -123,7 +128,10 @@ const toText = (scope: Scope, value: Typed, type: string, style: number | undefi
   return fits && type.includes('var') ? text : `${text}::${targetType(type)}`;
 };
 
-/** The binary value of a float, cut after `scale` decimals. PostgreSQL's own cast rounds to 15 digits first: 1.005 is 1.00499… */
+/**
+ * Builds SQL for a float's exact binary value, truncated to `scale` decimals. PostgreSQL's own cast rounds to
+ * 15 digits first, which hides that 1.005 is 1.00499…
+ */
 const floatDigitsSql = ({ sql }: Typed, scale: number): string => {
   const bits = `('x' || encode(float8send(${sql}::double precision), 'hex'))::bit(64)::bigint`;
   const exponent = `((${bits} >> 52 & 2047) - 1075)`;
@@ -135,7 +143,10 @@ const floatDigitsSql = ({ sql }: Typed, scale: number): string => {
   );
 };
 
-/** Fails outside 0 to 255, as `tinyint` does: that range is stretched over the whole of a `smallint` and back. */
+/**
+ * Builds SQL that fails outside 0 to 255, as `tinyint` does, by scaling that range to the full `smallint`
+ * range and back.
+ */
 export const tinyintSql = (sql: string): string =>
   `(((${sql}::integer - 128) * 256)::smallint / 256 + 128)::smallint`;
 
@@ -164,7 +175,7 @@ const toBit = ({ sql, type, literal }: Typed): string | undefined => {
   return isNumber(type) ? `(${sql} <> 0)` : undefined;
 };
 
-/** Only ISO 8601 and unseparated dates: the others depend on the language of the session. */
+/** Matches only ISO 8601 and unseparated dates, since other formats depend on the session's language. */
 const dateLiteral =
   /^(?:(\d{4})-?(\d\d)-?(\d\d))?[ T]?(\d\d?:\d\d(?::\d\d(?:\.\d{1,7})?)?)? ?(Z|[+-]\d\d:\d\d)?$/;
 
@@ -180,11 +191,11 @@ const parseDate = (text: string, style: number | undefined): Typed | undefined =
   return { sql: `timestamptz '${local}${zone}'`, type: `datetimeoffset(${fraction})`, companion };
 };
 
-/** The decimals of a second that a type has. */
+/** Returns the number of fractional-second digits of a type. */
 export const fractionOf = (type: string): number =>
   type === 'datetime' ? 3 : Number(partsOf(type).args[0] ?? 0);
 
-/** `datetime` counts in 300ths of a second. */
+/** Rounds a timestamp to the precision of `datetime`, 1/300 of a second. */
 export const datetimeSql = (timestamp: string): string =>
   `(date_trunc('second', ${timestamp}) + round(round(extract(microseconds FROM ${timestamp}) % 1000000 * 0.0003) * 10 / 3) * interval '1 millisecond')`;
 
@@ -192,13 +203,16 @@ export const datetimeSql = (timestamp: string): string =>
 export const roundedTimestampSql = (timestamp: string, digits: number): string =>
   `date_bin('${10 ** (6 - digits)} microseconds', ${timestamp} + interval '${10 ** (6 - digits) / 2} microseconds', timestamp '0001-01-01')`;
 
-/** A `datetime` with its 300ths of a second to `digits` decimals: .007 is .00666… The seventh is cut, as in a copy. */
+/**
+ * Expands a `datetime`'s 300ths of a second to `digits` decimals: .007 is .00666… A seventh digit is
+ * truncated, as in the copy.
+ */
 export const ticksSql = (datetime: string, digits: number): string => {
   const microseconds = `round(extract(microseconds FROM ${datetime}) % 1000000 * 0.0003) * 10000 / 3`;
   return `(date_trunc('second', ${datetime}) + ${digits > 6 ? `trunc(${microseconds})` : `round(${microseconds}, ${digits - 6})`} * interval '1 microsecond')`;
 };
 
-/** The date or time that a value stands for, if it is one or a string that can be read as one. */
+/** Returns a value as a date or time if it is one, or is a string that can be parsed as one. */
 const temporalOf = (
   given: Typed,
   type: string,
@@ -235,7 +249,7 @@ const toDate = (
   if (base === 'smalldatetime')
     return { type, sql: `date_trunc('minute', ${timestamp} + interval '30.001 seconds')` };
   const hasTicks = base === 'datetime' && fractionOf(value.type) > 2;
-  // The last millisecond of 9999 rounds to a day that the type does not have.
+  // The last millisecond of 9999 rounds up to a day outside the type's range.
   if (hasTicks && isTry) return { type, sql: `nullif(${datetimeSql(timestamp)}, timestamp '10000-01-01')` };
   if (hasTicks) return { type, sql: datetimeSql(timestamp) };
   return {
@@ -299,7 +313,7 @@ export const assign = (scope: Scope, value: Typed, type: string): Typed => {
   const [from, to] = [familyOf(value.type), familyOf(type)];
   if (from === 'text' && to === 'text')
     return { ...convert(scope, value, isUnicode(type) ? 'nvarchar(max)' : 'varchar(max)'), type };
-  // PostgreSQL's own assignment does the same for these.
+  // For these types, PostgreSQL's assignment cast already behaves like SQL Server's.
   const isSame = isNumber(type) && (from === 'integer' || (from === 'decimal' && to !== 'integer'));
   return isSame ? { type, sql: value.sql } : convert(scope, value, type);
 };

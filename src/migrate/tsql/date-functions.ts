@@ -12,7 +12,9 @@ export const clockTypes: ReadonlyMap<string, string> = new Map([
   ['sysdatetimeoffset', 'datetimeoffset(7)'],
 ]);
 
-/** SQL Server reads its clock once per statement, in the time zone of its host. */
+/**
+ * Translates a clock function. SQL Server reads its clock once per statement, in the time zone of its host.
+ */
 export const clock = (scope: Scope, name: string, type: string): Typed => {
   scope.volatility.add('clock');
   const now = (zone: string): string => `(statement_timestamp() AT TIME ZONE ${zone})`;
@@ -41,12 +43,15 @@ const abbreviations: Readonly<Record<string, string>> = {
   tzoffset: 'tz',
 };
 
-/** The full name of a date part. `weekday` is missing: it depends on SET DATEFIRST. */
+/** Returns the full name of a date part. `weekday` is unsupported because it depends on SET DATEFIRST. */
 export const datePartOf = (written: string): string =>
   Object.keys(abbreviations).find((name) => `${name} ${abbreviations[name]}`.split(' ').includes(written)) ??
   unsupported(`the date part ${written}`);
 
-/** A string constant is a `datetime2`, except in DATEADD. A number is always a `datetime`. */
+/**
+ * Converts a date function's argument. A string constant becomes a `datetime2`, except in DATEADD; a number
+ * always becomes a `datetime`.
+ */
 const asDate = (scope: Scope, value: Typed, ofString = 'datetime2(7)'): Typed => {
   if (/^(date|time)$/.test(familyOf(value.type))) return value;
   if (familyOf(value.type) !== 'text') return convert(scope, value, 'datetime');
@@ -60,7 +65,7 @@ const asDate = (scope: Scope, value: Typed, ofString = 'datetime2(7)'): Typed =>
 const extracted = (field: string, timestamp: string): string =>
   `extract(${field} FROM ${timestamp})::integer`;
 
-/** DATEPART */
+/** Translates DATEPART. */
 export const datePart = (scope: Scope, part: string, given: Typed): Typed => {
   const value = asDate(scope, given);
   if (part === 'week') return unsupported('DATEPART(week), which depends on SET DATEFIRST,');
@@ -74,7 +79,7 @@ export const datePart = (scope: Scope, part: string, given: Typed): Typed => {
   return { type: 'int', sql: extracted({ dayofyear: 'doy', iso_week: 'week' }[part] ?? part, timestamp) };
 };
 
-/** DATEADD. The count is truncated to an integer. */
+/** Translates DATEADD. The count is truncated to an integer. */
 export const dateAdd = (scope: Scope, part: string, count: Typed, given: Typed): Typed => {
   const { sql, type } = asDate(scope, given, 'datetime');
   const isTooFine = type === 'smalldatetime' && /second/.test(part);
@@ -93,7 +98,10 @@ export const dateAdd = (scope: Scope, part: string, count: Typed, given: Typed):
   };
 };
 
-/** The number of the period that contains a timestamp. Weeks begin on Sunday. */
+/**
+ * Builds SQL for the ordinal number of the period (year, month, …) that contains a timestamp. Weeks begin on
+ * Sunday.
+ */
 const periodOf = (part: string, timestamp: string): string => {
   const year = extracted('year', timestamp);
   const day = `(${timestamp}::date - date '0001-01-01')`;
@@ -124,7 +132,7 @@ export const dateDiff = (scope: Scope, part: string, from: Typed, to: Typed): Ty
   return { type: 'int', sql: `(${end} - ${start})::integer` };
 };
 
-/** EOMONTH */
+/** Translates EOMONTH. */
 export const endOfMonth = (scope: Scope, date: Typed, months?: Typed): Typed => {
   const start = `date_trunc('month', ${timestampSql(asDate(scope, date))})`;
   const count = months ? `(${convert(scope, months, 'int').sql} + 1)` : '1';

@@ -8,7 +8,7 @@ import { type Call, type Expression, type Ordering, unsupported } from './syntax
 import { isNumber, type Scope, stringType, type Typed } from './typed.ts';
 import { neighbour } from './windows.ts';
 
-/** "Constants (Transact-SQL)": an integer above 2,147,483,647 is a decimal. */
+/** Types a numeric constant by "Constants (Transact-SQL)": an integer above 2,147,483,647 is a decimal. */
 const numberConstant = (text: string): Typed => {
   if (text.startsWith('$')) return { type: 'money', sql: `${text.slice(1)}::numeric(19,4)` };
   if (/e/i.test(text)) return { type: 'float', sql: `${text}::double precision` };
@@ -150,7 +150,8 @@ export const translate = (scope: Scope, node: Expression): Typed => {
       return condition(`${value} IN (${list.join(', ')})`);
     }
     case 'cast': {
-      // The result is no constant any more: it has all the digits of its type.
+      // Drops `literal`, because a cast result has the full precision of its type rather than that of a
+      // constant.
       const { literal: _, ...converted } = (node.isTry ? tryConvert : convert)(
         scope,
         inner(node.value),

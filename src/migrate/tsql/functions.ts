@@ -23,7 +23,7 @@ const integer = (scope: Scope, value: Typed): string => convert(scope, value, 'i
 
 const int = (sql: string): Typed => ({ type: 'int', sql });
 
-/** A string that is made from `from`, with at most `length` characters. */
+/** Builds a string result with the collation of `from` and at most `length` characters. */
 const derived = (from: Typed, sql: string, length = lengthOf(from.type)): Typed => ({
   ...collationOf([from]),
   type: stringType(isUnicode(from.type), length),
@@ -48,7 +48,10 @@ const substring: Builtin = (scope, given, start, length) => {
   );
 };
 
-/** A negative length is an error, as it is for PostgreSQL's `substr` but not for its `right`. */
+/**
+ * Translates RIGHT. A negative length must be an error, which it is for PostgreSQL's `substr` but not for its
+ * `right`.
+ */
 const right: Builtin = (scope, given, length) => {
   const value = asString(scope, given);
   if (/^\d+$/.test(length.literal ?? ''))
@@ -96,25 +99,37 @@ const replicate: Builtin = (scope, given, count) => {
   return derived(value, sql, Math.max(8_000, lengthOf(value.type)));
 };
 
-/** A string with two characters in the place of each that UTF-16 stores as a surrogate pair. */
+/**
+ * Builds SQL that replaces each character beyond U+FFFF with two characters, so that its length counts UTF-16
+ * code units.
+ */
 const codeUnitsSql = (sql: string): string =>
   `regexp_replace(${sql} COLLATE "C", '[\\U00010000-\\U0010FFFF]', '..', 'g')`;
 
-/** Only collations for supplementary characters count a surrogate pair once. */
+/**
+ * Translates LEN. A surrogate pair counts as two characters, unless the collation supports supplementary
+ * characters.
+ */
 const len: Builtin = (scope, given) => {
   const value = asString(scope, given);
   const countsUnits = isUnicode(value.type) && !/_SC|_140_|UTF8/i.test(comparedUnder(scope, [value]));
   return int(`length(${countsUnits ? codeUnitsSql(`rtrim(${value.sql})`) : `rtrim(${value.sql})`})`);
 };
 
-/** SQL Server maps one character to one. ICU makes `SS` of `ß` and a Greek letter of `µ`, so those hide behind noncharacters. */
+/**
+ * Translates UPPER. SQL Server maps characters one to one, but ICU turns `ß` into `SS` and `µ` into a Greek
+ * letter, so these are temporarily replaced with noncharacters.
+ */
 const upper = (value: Typed): string => {
   const kept = isUnicode(value.type) ? 'ßµŉǰﬀﬁﬂ' : 'ßµ';
   const hidden = `U&'${[...kept].map((_, at) => `\\FDD${at}`).join('')}'`;
   return `translate(upper(translate(${searchableSql(value)}, '${kept}', ${hidden})), ${hidden}, '${kept}')`;
 };
 
-/** NULL if the start is outside the string or the length is negative. A replacement that is NULL only deletes. */
+/**
+ * Translates STUFF. The result is NULL if the start is outside the string or the length is negative. A NULL
+ * replacement only deletes.
+ */
 const stuff: Builtin = (scope, given, start, length, replacement) => {
   const [value, other] = [asString(scope, given), asString(scope, replacement)];
   const [text, inserted] = withOneCollation([`${paddedSql(value)}::text`, paddedSql(other)]);
@@ -168,7 +183,9 @@ const round: Builtin = (scope, value, places, truncates?: Typed) => {
   return { type, sql: `${name}(${value.sql}::numeric, ${integer(scope, places)})::${targetType(type)}` };
 };
 
-/** Computed as a float, and converted to the kind of number that the base is: `POWER(2, -1)` is 0. */
+/**
+ * Translates POWER, which is computed as a float and converted to the type of the base: `POWER(2, -1)` is 0.
+ */
 const power: Builtin = (scope, base, exponent) => {
   const own = isNumber(base.type) ? mathType('POWER', base) : 'float';
   const sql = `power(${[base, exponent].map((each) => convert(scope, each, 'float').sql).join(', ')})`;
@@ -190,7 +207,7 @@ const newGuid: Builtin = (scope) => {
 export const builtins: ReadonlyMap<string, Builtin> = new Map(
   Object.entries<Builtin>({
     coalesce,
-    // Unlike COALESCE, it converts the replacement to the type of the first argument.
+    // Unlike COALESCE, ISNULL converts the replacement to the type of the first argument.
     isnull: (scope, value, other) =>
       value.type === 'null' ? other : coalesce(scope, value, convert(scope, other, value.type)),
     nullif: (scope, value, other) => {

@@ -55,7 +55,7 @@ export const concatenate = (values: readonly Typed[]): Typed => ({
   ),
 });
 
-/** A number next to a `datetime` counts days. */
+/** Translates `datetime` plus or minus a number, which counts days. */
 const addDays = (operator: string, left: Typed, right: Typed): Typed | undefined => {
   const [date, days] = operator === '+' && isNumber(left.type) ? [right, left] : [left, right];
   if (!/^(small)?datetime$/.test(date.type) || !isNumber(days.type) || !/[+-]/.test(operator))
@@ -65,7 +65,7 @@ const addDays = (operator: string, left: Typed, right: Typed): Typed | undefined
   return date.type === 'datetime' ? { type: date.type, sql: datetimeSql(sql) } : undefined;
 };
 
-/** `+ - * / % & | ^` @throws UntranslatableError */
+/** Translates an arithmetic or bitwise operator (`+ - * / % & | ^`). @throws UntranslatableError */
 export const calculate = (scope: Scope, operator: string, left: Typed, right: Typed): Typed => {
   const type = commonType([left, right]);
   const family = familyOf(type);
@@ -93,13 +93,14 @@ export const calculate = (scope: Scope, operator: string, left: Typed, right: Ty
   return isNumber(type) ? { type, sql: type === 'tinyint' ? tinyintSql(sql) : sql } : fail();
 };
 
-/** SQL Server ignores trailing blanks when it compares strings. */
+/** Prepares strings for comparison as in SQL Server, which ignores trailing blanks. */
 const comparableStrings = (scope: Scope, values: readonly Typed[], isOrdered: boolean): string[] => {
   const source = comparedUnder(scope, values);
   const collation = targetCollation(scope.schema, source);
   const isNeeded = isOrdered || ignoresCase(source) || values.some((value) => ignoresCase(value.collation));
   const variables = values.filter(({ literal }) => literal === undefined);
-  // `char(n)` ignores them in PostgreSQL too: such columns stay bare, so that their indexes are used.
+  // PostgreSQL also ignores trailing blanks in `char(n)`, so such columns are not wrapped and their indexes
+  // stay usable.
   const areBare = variables.every(
     ({ type, isCollated }) => /^n?char/.test(type) && (isCollated || !isNeeded),
   );
@@ -113,7 +114,10 @@ const comparableStrings = (scope: Scope, values: readonly Typed[], isOrdered: bo
   });
 };
 
-/** The SQL of values that are compared with each other. `isOrdered`: by `<` or `>`. @throws UntranslatableError */
+/**
+ * Returns the SQL of values converted for comparison with each other. `isOrdered` is true for `<` and `>`.
+ * @throws UntranslatableError
+ */
 export const comparable = (scope: Scope, values: readonly Typed[], isOrdered = false): string[] => {
   if (scope.equatesNulls && values.some(({ type }) => type === 'null'))
     return unsupported('a comparison with NULL under SET ANSI_NULLS OFF');
@@ -131,7 +135,7 @@ export const comparable = (scope: Scope, values: readonly Typed[], isOrdered = f
   );
 };
 
-/** `= <> < <= > >=` */
+/** Translates a comparison (`= <> < <= > >=`). */
 export const compare = (scope: Scope, operator: string, left: Typed, right: Typed): Typed =>
   condition(comparable(scope, [left, right], !/^(=|<>)$/.test(operator)).join(` ${operator} `));
 
@@ -139,11 +143,14 @@ export const compare = (scope: Scope, operator: string, left: Typed, right: Type
 export const asString = (scope: Scope, value: Typed): Typed =>
   familyOf(value.type) === 'text' ? value : convert(scope, value, 'varchar(50)');
 
-/** A string for regular expressions and case mapping, which reject nondeterministic collations. */
+/**
+ * Builds SQL for a string that can be used in regular expressions and case mapping, which reject
+ * nondeterministic collations.
+ */
 export const searchableSql = (value: Typed): string =>
   `${paddedSql(value)}${value.literal === undefined ? '' : '::text'} COLLATE ${unicodeCollation}`;
 
-/** LIKE. Trailing blanks of the value are significant only if either side is Unicode. */
+/** Translates LIKE. Trailing blanks of the value are significant only if either side is Unicode. */
 export const like = (scope: Scope, given: Typed, pattern: Typed, escapeMark?: string): Typed => {
   const value = asString(scope, given);
   if (pattern.literal === undefined) return unsupported('LIKE with a variable pattern');
@@ -153,8 +160,8 @@ export const like = (scope: Scope, given: Typed, pattern: Typed, escapeMark?: st
 };
 
 /**
- * Converts alternatives of one result to their common type. `combine` builds the SQL that chooses among them, and is also
- * called for their companions.
+ * Converts the possible results of an expression such as CASE or COALESCE to their common type. `combine`
+ * builds the SQL that chooses among them, and is also called for their companion columns.
  */
 export const choose = (scope: Scope, values: readonly Typed[], combine: (sql: string[]) => string): Typed => {
   const type = commonType(values);

@@ -4,7 +4,7 @@ import type { Cursor } from './tokens.ts';
 // A recursive-descent parser with T-SQL's operator precedence. node-sql-parser, the maintained parser for Node.js, rejects
 // text that the catalog contains: `NEXT VALUE FOR`, `LIKE … ESCAPE`, `&` and `]]` in a name.
 
-/** `query` parses a subquery. */
+/** The parser's state. `query` parses a subquery. */
 export type Parser = { readonly cursor: Cursor; readonly query: () => Query };
 
 const operator = (symbol: string, left: Expression, right: Expression): Expression => ({
@@ -30,7 +30,7 @@ const synonyms: Readonly<Record<string, string>> = {
   timestamp: 'rowversion',
 };
 
-/** In CAST and CONVERT, a string or binary type without a length has 30. */
+/** Parses a type name. In CAST and CONVERT, a string or binary type has a default length of 30. */
 const parseType = ({ cursor }: Parser): string => {
   const written = cursor.name().toLowerCase();
   const name = synonyms[written] ?? written;
@@ -209,6 +209,6 @@ const parsePredicate = (parser: Parser): Expression => {
   return cursor.isAt(0, 'between', 'like', 'in') ? parseMembership(parser, value) : value;
 };
 
-/** A value or a condition. @throws UntranslatableError */
+/** Parses a value expression or a condition. @throws UntranslatableError */
 export const parseExpression = (parser: Parser): Expression =>
   leftToRight(parser, ['or'], () => leftToRight(parser, ['and'], () => parsePredicate(parser)));

@@ -19,7 +19,7 @@ const comparisonOf = (collation: string): Compare => {
 
 const escaped = (character: string): string => character.replace(/[\\^$.|?*+()[\]{}-]/, '\\$&');
 
-/** The inside of a bracket expression, with runs of consecutive characters as ranges. */
+/** Builds the content of a regex character class, with runs of consecutive characters written as ranges. */
 const classOf = (characters: readonly string[]): string => {
   const codes = [...new Set(characters.map((each) => each.codePointAt(0) ?? 0))].sort((a, b) => a - b);
   return codes

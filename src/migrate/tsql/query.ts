@@ -24,7 +24,10 @@ import {
   type Volatility,
 } from './typed.ts';
 
-/** A table, view or derived table in the target. `columns` takes the prefix that qualifies them, such as `"t".`. */
+/**
+ * A table, view or derived table in the target. `columns` returns its columns qualified with a prefix such as
+ * `"t".`.
+ */
 export type Relation = {
   readonly sql: string;
   readonly columns: (prefix: string) => readonly OutputColumn[];
@@ -33,10 +36,10 @@ export type Relation = {
 /** The tables and views that a query may read. `relation` throws UntranslatableError for any other. */
 export type Catalog = Environment & { readonly relation: (path: readonly string[]) => Relation };
 
-/** Each column is followed in `sql` by its companion, if it has one. */
+/** A translated query. In `sql`, each column is followed by its companion column, if it has one. */
 export type TranslatedQuery = { readonly sql: string; readonly columns: readonly OutputColumn[] };
 
-/** `sql`: what the table is in the target. */
+/** A table in a FROM clause. `sql` is its expression in the target. */
 type Source = { readonly alias: string; readonly sql?: string; readonly columns: readonly OutputColumn[] };
 
 /** `levels`: the tables of the enclosing queries, innermost first. */
@@ -49,7 +52,10 @@ type Context = {
 const isSame = (one: string | undefined, other: string | undefined): boolean =>
   one?.toLowerCase() === other?.toLowerCase();
 
-/** `table`: the `sql` of the table that the path names with its schema. */
+/**
+ * Resolves a column reference, innermost query first. If the path is schema-qualified, `table` is the `sql`
+ * of the table that it names.
+ */
 const findColumn = (levels: Context['levels'], path: readonly string[], table?: string): OutputColumn => {
   for (const sources of levels) {
     const found = sources
@@ -76,7 +82,10 @@ const scopeOf = (context: Context): Scope => ({
   subquery: (query) => translateIn(context, query),
 });
 
-/** The scope after GROUP BY, in which each key stands for its group, in subqueries too. */
+/**
+ * Returns the scope after GROUP BY, in which each grouping key resolves to its group's representative value,
+ * in subqueries too.
+ */
 const groupedScope = (context: Context, groupBy: readonly Expression[], keys: readonly Typed[]): Scope => {
   const rows = scopeOf(context);
   const [sources = [], ...outer] = context.levels;
@@ -156,8 +165,8 @@ const outputOf = (scope: Scope, sources: readonly Source[], item: SelectItem): O
 };
 
 /**
- * Without TOP, ORDER BY has no effect in a view or a subquery. `shown`: what the `columns` are called where it stands, if
- * that is outside their query.
+ * Builds ORDER BY and LIMIT for a TOP query; without TOP, ORDER BY has no effect in a view or subquery.
+ * `shown` gives the names of `columns` if the clause is placed outside their query.
  */
 const limitSql = (
   scope: Scope,
@@ -177,14 +186,17 @@ const limitSql = (
   };
   const order = orderBy.flatMap((each) => {
     const value = sorted(each.value);
-    // A constant orders nothing, and PostgreSQL would read it as the position of a column.
+    // Drops constants, which do not affect the order and which PostgreSQL would read as a column position.
     return /^[-(\d.)]+$/.test(value.sql) ? [] : orderingSql(scope, value, each);
   });
   if (order.length === 0) scope.volatility.add('order');
   return [...(order.length > 0 ? [`ORDER BY ${order.join(', ')}`] : []), `LIMIT ${top}`];
 };
 
-/** One row for each group of equal rows of a query. `side`: its last column numbers the operands of a set, from 0. */
+/**
+ * Builds a query with one row per group of equal rows. With `side`, the last column is the zero-based index
+ * of the set operand that a row came from.
+ */
 const distinctRows = (scope: Scope, query: TranslatedQuery, side?: { having: string }): TranslatedQuery => {
   const relation = relationOf(query);
   const values = relation.columns('');
@@ -234,7 +246,8 @@ const translateSet = (context: Context, query: Extract<Query, { kind: 'set' }>):
   const rows = operands.map((operand) => operand.columns(''));
   const shapes = (rows[0] ?? []).map(({ name }, at) => {
     const type = commonType(rows.flatMap((row) => row[at] ?? []));
-    // From the queries themselves: as a column of a table, a COLLATE clause no longer takes precedence.
+    // The collation is taken from the original queries, because a COLLATE clause loses its precedence once it
+    // becomes a table column.
     return { name, type, ...collationOf(queries.flatMap(({ columns }) => columns[at] ?? [])) };
   });
   const converted = rows.map((row) =>
@@ -265,7 +278,7 @@ const translateSet = (context: Context, query: Extract<Query, { kind: 'set' }>):
   return distinctRows(scope, united('UNION ALL', true), { having });
 };
 
-/** A common table expression is inlined. One that is recursive does not find itself, and is reported. */
+/** Inlines a common table expression. A recursive one is reported as untranslatable. */
 const withTable = (context: Context, { alias, names, query }: Derived): Context => {
   const hidden = (path: readonly string[]): boolean => isSame(path.join('.'), alias);
   const resolving = (own: () => Relation): Context => ({

@@ -25,14 +25,14 @@ export type Ordering = { readonly value: Expression; readonly descending: boolea
 
 export type Call = {
   readonly kind: 'call';
-  /** One part for a built-in function; more for a user-defined function or a method. */
+  /** The function name: one part for a built-in function, more for a user-defined function or a method. */
   readonly path: readonly string[];
-  /** Empty for `COUNT(*)`. */
+  /** The arguments; empty for `COUNT(*)`. */
   readonly args: readonly Expression[];
   readonly distinct?: boolean;
   /** The order of `WITHIN GROUP`. */
   readonly within?: readonly Ordering[];
-  /** `frame` is spelled the same in both databases, and empty if there is none. */
+  /** The OVER clause. `frame` has the same syntax in both databases, and is empty if there is none. */
   readonly over?: {
     readonly partition: readonly Expression[];
     readonly order: readonly Ordering[];
@@ -98,7 +98,7 @@ export type SelectItem =
 export type Select = {
   readonly kind: 'select';
   readonly distinct: boolean;
-  /** Undefined also for `TOP 100 PERCENT`, which limits nothing. */
+  /** The TOP count; undefined without TOP and for `TOP 100 PERCENT`, which limits nothing. */
   readonly top: string | undefined;
   readonly items: readonly SelectItem[];
   readonly from: readonly FromItem[];

@@ -3,7 +3,7 @@ import { unsupported } from './syntax.ts';
 export type Token = {
   /** A `name` is in brackets or double quotes; a `word` is a keyword or a plain name. */
   readonly kind: 'word' | 'name' | 'string' | 'number' | 'binary' | 'symbol';
-  /** As written. */
+  /** The token's source text, including any quotes or brackets. */
   readonly text: string;
 };
 
@@ -12,7 +12,7 @@ const pattern =
 
 const kinds = ['name', 'string', 'binary', 'number', 'word', 'symbol'] as const;
 
-/** Block comments nest in T-SQL. */
+/** Returns the end offset of a block comment. Block comments nest in T-SQL. */
 const commentEnd = (sql: string, start: number): number => {
   let depth = 1;
   for (const { 0: mark, index } of sql.slice(start).matchAll(/\/\*|\*\//g)) {
@@ -93,14 +93,14 @@ export class Cursor {
     return this.isName() ? unquoted(this.next().text) : this.fail();
   }
 
-  /** `dbo.[Order Details]`. Stops before `.*`. */
+  /** Parses a dotted name such as `dbo.[Order Details]`. Stops before `.*`. */
   path(): string[] {
     const path = [this.name()];
     while (this.isName(1) && this.take('.')) path.push(this.name());
     return path;
   }
 
-  /** Items separated by commas. */
+  /** Parses a comma-separated list. */
   list<Item>(item: () => Item): Item[] {
     const items = [item()];
     while (this.take(',')) items.push(item());

@@ -26,7 +26,7 @@ let database: TestDatabase;
 const rowsOf = async (text: string): Promise<(string | null)[][]> =>
   (await database.pool.query<(string | null)[]>({ text, rowMode: 'array', types: asText })).rows;
 
-/** An expression, what SQL Server returns, and the column `x` as `type [collation] = value`. */
+/** A test case: an expression, SQL Server's result, and the column `x` as `type [collation] = value`. */
 type Case = readonly [sql: string, expected: string | null, x?: string];
 
 const evaluate = async (
@@ -39,7 +39,7 @@ const evaluate = async (
   const columns = [{ name: 'x', sql: 'x', type, collation, companion }];
   const { sql } = translateOver(environment, columns, { definition, type: undefined, isImmutable });
   const literal = value === 'NULL' ? value : `$$${value}$$`;
-  // A generated column also shows that PostgreSQL takes the translation for immutable.
+  // A generated column also verifies that PostgreSQL considers the translation immutable.
   const select = isImmutable
     ? `CREATE TEMP TABLE probe (x ${targetType(type)}, y text GENERATED ALWAYS AS (${sql}) STORED) ON COMMIT DROP;
        INSERT INTO probe VALUES (${literal}) RETURNING y`

@@ -3,7 +3,7 @@ import { type Expression, type Query, unsupported } from './syntax.ts';
 
 /** A translated expression, with the type that SQL Server gives it. */
 export type Typed = {
-  /** PostgreSQL that needs no further parentheses. */
+  /** The PostgreSQL expression, which needs no further parentheses. */
   readonly sql: string;
   /** A T-SQL type with its arguments; `condition` for a predicate, `null` for the NULL constant. */
   readonly type: string;
@@ -11,7 +11,7 @@ export type Typed = {
   readonly collation?: string | undefined;
   /** `collation` comes from a COLLATE clause, which overrides that of a column. */
   readonly isExplicit?: boolean;
-  /** A target column that already compares under `collation`. */
+  /** Whether this is a target column that already compares under `collation`. */
   readonly isCollated?: boolean;
   /** The value of a constant. */
   readonly literal?: string | undefined;
@@ -25,17 +25,17 @@ export type Typed = {
  */
 export type Volatility = 'clock' | 'generates' | 'order';
 
-/** What an expression needs to know about the two databases. */
+/** The settings of the two databases that affect the translation of an expression. */
 export type Environment = {
   /** The target schema that has the collations of the plan. */
   readonly schema: string;
   /** The source database's default collation. */
   readonly collation: string;
-  /** SQL for the source's time zone, as `AT TIME ZONE` takes it. */
+  /** SQL for the source's time zone, as the operand of `AT TIME ZONE`. */
   readonly timeZone: string;
   /** Below compatibility level 130, a `datetime` counts as whole milliseconds in conversions, not as 300ths of a second. */
   readonly roundsDatetime?: boolean | undefined;
-  /** Created under SET ANSI_NULLS OFF, where `= NULL` can be true. */
+  /** Whether the object was created under SET ANSI_NULLS OFF, where `= NULL` can be true. */
   readonly equatesNulls?: boolean | undefined;
   /** Returns the quoted target name of a sequence, and its T-SQL type. */
   readonly sequence: (path: readonly string[]) => { readonly target: string; readonly type: string };
@@ -43,7 +43,7 @@ export type Environment = {
 
 export type OutputColumn = Typed & { readonly name: string };
 
-/** Where an expression stands. */
+/** The context in which an expression is translated: its environment, visible columns and grouping. */
 export type Scope = Environment & {
   readonly column: (path: readonly string[]) => Typed;
   readonly subquery: (query: Query) => { readonly sql: string; readonly columns: readonly OutputColumn[] };
@@ -51,7 +51,7 @@ export type Scope = Environment & {
   readonly grouped?: { readonly key: (node: Expression) => Typed | undefined; readonly rows: Scope };
   /** Generated columns and index predicates may only use immutable functions. */
   readonly isImmutable: boolean;
-  /** Filled during translation. */
+  /** The kinds of non-determinism found so far, collected during translation. */
   readonly volatility: Set<Volatility>;
 };
 

@@ -9,10 +9,10 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import type { QuorumInput, QuorumOutput } from '../contract.ts';
 
-/** The `typ` of the JWS: what makes a certificate a certificate, and an audit seal not one. */
+/** The `typ` header of the JWS, which distinguishes a certificate from an audit seal. */
 export const certificateType = 'vnd.lastro.quorum-certificate+jws';
 
-/** An answer of a partner, as it was stored before it was used. */
+/** The hash of a partner's response, as it was stored before it was used. */
 export type EvidenceHash = { source: string; hash: string };
 
 /** What a certificate states. `docs/quorum-certificate.md` explains each member. */
@@ -21,7 +21,7 @@ export type Certificate = {
   orderKey: string;
   /** Opaque id of the party for which the people sign. */
   party: string;
-  /** The instant that the decision holds for: the input's `at`. */
+  /** The instant for which the decision was made: the input's `at`. */
   decidedAt: string;
   stableUntil: string | null;
   inputHash: string;
@@ -40,7 +40,7 @@ export type CertificateFacts = {
   evidence: readonly EvidenceHash[];
 };
 
-/** A certificate would have carried a person's document. Nothing was signed. */
+/** Thrown if a certificate would contain a CPF or CNPJ. Nothing was signed. */
 export class PersonalDataError extends Error {
   constructor(pointer: string, kind: 'CPF' | 'CNPJ') {
     // The text itself is left out: this message goes to logs.
@@ -52,9 +52,9 @@ export class PersonalDataError extends Error {
 }
 
 /**
- * The certificate of a decision, not yet signed. Everything that input and output already say is taken from
- * them, so that a caller cannot certify one decision with the facts of another.
- * @throws Error when the output is not a decision of this input.
+ * Builds the unsigned certificate of a decision. Fields that the input or output already contain are taken
+ * from them, so that a caller cannot certify one decision with the facts of another.
+ * @throws Error if the output is not a decision of this input.
  */
 export const certificateOf = ({
   orderKey,
@@ -109,8 +109,8 @@ export type VerifiedCertificate =
     };
 
 /**
- * Checks who signed a certificate and that nothing in it was changed. It does not decide again: `verify` does.
- * A certificate that does not verify is an answer, not an error.
+ * Checks who signed a certificate and that it is unaltered. Unlike `verify`, it does not repeat the decision.
+ * An invalid certificate is returned as a result, not thrown.
  */
 export const verifyCertificate = async (
   { jwks }: { jwks: PublicJwks },
@@ -118,7 +118,7 @@ export const verifyCertificate = async (
 ): Promise<VerifiedCertificate> => {
   const verified = await verifyJws({ jwks, type: certificateType }, jws.trim());
   if (!verified.valid) return verified;
-  // The signature was ours: what follows can only be a certificate of another version of this program.
+  // The signature is valid, so an unreadable payload can only come from another version of this program.
   const certificate = readCertificate(verified.payload);
   return certificate === undefined
     ? {
@@ -134,23 +134,25 @@ const readCertificate = (payload: string): Certificate | undefined => {
     const value: unknown = JSON.parse(payload);
     if (typeof value !== 'object' || value === null) return undefined;
     if (!('certificateVersion' in value) || value.certificateVersion !== 1) return undefined;
-    // Two members of one name, or any other spelling of the same content, is nothing that we sign.
+    // Lastro signs only canonical JSON, so duplicate keys or any other encoding of the same content are
+    // rejected.
     return canonicalJson(value) === payload ? (value as Certificate) : undefined;
   } catch {
     return undefined;
   }
 };
 
-// A document as a word of its own, bare or punctuated. Bare digits are refused by their shape alone, whatever
-// their check digits: no opaque id is made of exactly eleven or fourteen digits. With letters (the CNPJ since
-// 2026), the shape alone would refuse one in so many honest ids, so the check digits must hold as well.
+// These patterns match a CPF or CNPJ as a whole word, with or without punctuation. Plain digits are rejected
+// by length alone, regardless of check digits: no opaque id consists of exactly 11 or 14 digits. For the
+// alphanumeric CNPJ (since 2026), the format alone would reject some legitimate ids, so the check digits must
+// be valid too.
 const bare = /(?<![0-9A-Za-z])(?:\d{11}|[0-9A-Za-z]{12}\d{2})(?![0-9A-Za-z])/g;
 const cpfForms = /(?<![0-9A-Za-z])(?:\d{3}\.\d{3}\.\d{3}-?\d{2}|\d{9}-\d{2})(?![0-9A-Za-z])/;
 const cnpjForms =
   /(?<![0-9A-Za-z])[0-9A-Za-z]{2}\.[0-9A-Za-z]{3}\.[0-9A-Za-z]{3}\/?[0-9A-Za-z]{4}-?\d{2}(?![0-9A-Za-z])/;
 
 const documentIn = (text: string): 'CPF' | 'CNPJ' | undefined => {
-  // Most texts are shorter than any document.
+  // Most strings are shorter than any CPF or CNPJ.
   if (text.length < 11) return undefined;
   if (cpfForms.test(text)) return 'CPF';
   if (cnpjForms.test(text)) return 'CNPJ';
@@ -161,7 +163,10 @@ const documentIn = (text: string): 'CPF' | 'CNPJ' | undefined => {
   return undefined;
 };
 
-/** Instants are the only texts whose digits are not an id: a long fraction of a second reads as a document. */
+/**
+ * Timestamp fields, which are exempt from the check because a long fraction of a second looks like a CPF or
+ * CNPJ.
+ */
 const notIds = new Set(['/decidedAt', '/stableUntil', '/output/stableUntil']);
 
 const refusePersonalData = (value: unknown, pointer = ''): void => {

@@ -9,7 +9,7 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 
 const manifestType = 'vnd.lastro.document-manifest+jws';
 
-/** The name of the attachment. */
+/** File name of the manifest attached to the PDF. */
 export const manifestFile = 'manifesto.jws';
 
 const manifestSchema = z.object({
@@ -22,7 +22,7 @@ const manifestSchema = z.object({
   signingState: z.string().nullable(),
   /** The hash of the X.509 certificate that signs the PDF. */
   signer: z.string(),
-  /** Names of attachments. */
+  /** Names of each party's certificate and input attachments. */
   parties: z.array(z.object({ certificate: z.string(), input: z.string() })).min(1),
   reviews: z.array(z.string()),
 });

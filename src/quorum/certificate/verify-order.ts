@@ -8,7 +8,7 @@ import { type Verification, verify } from './verify.ts';
 
 type Refusal = { status: 'not_authentic'; code: string; message: string };
 
-/** The result of checking all certificates of an order. Only `verified` is a "yes". */
+/** The result of checking all certificates of an order. Only `verified` means success. */
 export type OrderVerification =
   | Refusal
   | {

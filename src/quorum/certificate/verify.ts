@@ -10,7 +10,7 @@ import {
   verifyCertificate,
 } from './certificate.ts';
 
-/** What became of a certificate that was checked. Only `verified` is a "yes". */
+/** The result of verifying a certificate. Only `verified` means success. */
 export type Verification =
   | { status: 'verified'; kid: string; certificate: Certificate }
   | { status: 'different'; kid: string; certificate: Certificate; differences: Difference[] }
@@ -22,9 +22,9 @@ export type Verification =
     };
 
 /**
- * Every engine that ever signed a certificate, by the version that it writes into its decisions. When the engine's answers
- * change, its files are kept under another name and stay in this list: a certificate is verified by the engine that
- * made it, however old.
+ * Every engine that has signed a certificate, keyed by the version that it writes into its decisions. If the
+ * engine's results ever change, the old code must be kept under another name and stay in this list, because a
+ * certificate is always verified by the engine that issued it.
  */
 const engines = new Map([
   ['1', decide],
@@ -32,11 +32,10 @@ const engines = new Map([
 ]);
 
 /**
- * Checks a certificate against the input that it claims to decide: the signature, then the decision, taken
- * again by the engine that the certificate names. Offline and pure but for the cryptography.
+ * Verifies a certificate against its input: checks the signature, then repeats the decision with the engine
+ * that the certificate names. Works offline, and is pure apart from the cryptography.
  *
- * The order key, the party and the evidence hashes are vouched for by the signature alone: the input does not
- * contain them.
+ * The order key, the party and the evidence hashes are not in the input, so only the signature protects them.
  */
 export const verify = async (
   { jwks }: { jwks: PublicJwks },

@@ -33,7 +33,7 @@ afterAll(() => rm(home, { recursive: true, force: true }));
 
 type Ended = { code: number | null; out: string; err: string };
 
-/** The command line in this process; `src/entry/lastro.ts` maps what is thrown to the same exit codes. */
+/** Runs the command in this process. `src/entry/lastro.ts` maps thrown errors to the same exit codes. */
 const quorum = async (args: string[], stdin = ''): Promise<Ended> => {
   const given = { pool: undefined as never, env: { LASTRO_HOME: home }, stdin };
   try {
@@ -48,7 +48,7 @@ const quorum = async (args: string[], stdin = ''): Promise<Ended> => {
   }
 };
 
-/** A real process, where exit codes and streams are what they are to a shell. */
+/** Runs the command in a child process, with real exit codes and streams. */
 const lastro = (args: string[], stdin: string, begun: (child: ChildProcess) => void = () => {}) =>
   new Promise<Ended>((resolve, reject) => {
     const entry = fileURLToPath(new URL('../../entry/lastro.ts', import.meta.url));
@@ -61,7 +61,7 @@ const lastro = (args: string[], stdin: string, begun: (child: ChildProcess) => v
       ended.err += text;
     });
     child.on('error', reject).on('close', (code) => resolve({ ...ended, code }));
-    // A child that ends early is no failure of the test: its exit code is what counts.
+    // Ignores write errors if the child exits early; only its exit code matters.
     child.stdin.on('error', () => undefined);
     child.stdin.end(stdin);
     begun(child);
@@ -120,7 +120,8 @@ describe('quorum decide', () => {
     const { code, out, err } = await quorum(['decide', '--ndjson', file('lines.ndjson')]);
     const answers = out.split('\n');
     expect(answers.pop()).toBe('');
-    // Line n answers line n: who joins the two files must not be off by one after a blank line.
+    // Output line n belongs to input line n, even after a blank line, so that the two files can be joined by
+    // line number.
     expect(answers).toHaveLength(7);
     expect(answers[0]).toBe(answer);
     expect(answers[4]).toBe(canonicalJson(decide(newCase())));

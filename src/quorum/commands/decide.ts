@@ -64,7 +64,8 @@ const decideLines = async (context: CliContext, file: string | undefined): Promi
 
 /** The canonical JSON of a case's decision, or of its violations. */
 export const decideCase = (bytes: Uint8Array): { text: string; decided: boolean } => {
-  // Replacing bad bytes, as decoders do by default, would give two different inputs one hash.
+  // Rejects invalid UTF-8, because replacing bad bytes, as decoders do by default, would give two different
+  // inputs the same hash.
   if (!isUtf8(bytes)) return refusal([{ pointer: '', message: 'expected UTF-8, found other bytes' }]);
   const parsed = parseInput(Buffer.from(bytes).toString());
   if (!parsed.ok) return refusal(parsed.violations);

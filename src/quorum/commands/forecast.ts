@@ -74,7 +74,9 @@ type Found = { case: string } & (
   | { error: { violations: Violation[] } }
 );
 
-/** What needs the database is loaded only where somebody is told. */
+/**
+ * Notifies an area of the losses. The database modules are imported lazily, since only `--area` needs them.
+ */
 const announce = async (context: CliContext, area: string, found: readonly Found[]): Promise<void> => {
   const [{ openCommandOutbox }, { configuredServiceNow }, { announceLosses }] = await Promise.all([
     import('../../platform/messaging/command-outbox.ts'),
@@ -101,7 +103,7 @@ const announce = async (context: CliContext, area: string, found: readonly Found
   notice(`notified ${area} of ${posted} new losses (${losses.length} in total)`);
 };
 
-/** What has no quorum comes before what will have none; what could not be read comes last. */
+/** Sort key: cases without quorum first, then future losses by date, then invalid cases. */
 const timeOf = (one: Found): number => ('error' in one ? Number.POSITIVE_INFINITY : Date.parse(one.at));
 
 async function* casesOf(

@@ -8,7 +8,7 @@ import { nameOf, readInstant, readSource, refuseInput } from './source.ts';
 
 type Options = { days: number; at?: string; json?: boolean };
 
-/** Adds `quorum lint`: what is wrong, or soon will be, in the rules and groups of a party. */
+/** Adds `quorum lint`, which reports current and upcoming problems in a party's rules and groups. */
 export const addLintCommand = (quorum: Command, context: CliContext): void => {
   quorum
     .command('lint')

@@ -13,7 +13,9 @@ const parseSet = (text: string, before: Values = {}): Values => {
   return { ...before, [name]: /^\d+$/.test(value) ? Number(value) : value.split(',') };
 };
 
-/** Adds `quorum new`: rules from a usual clause, and who could sign under them. */
+/**
+ * Adds `quorum new`, which creates rules from a common clause template and shows who could sign under them.
+ */
 export const addNewCommand = (quorum: Command, context: CliContext): void => {
   quorum
     .command('new')
@@ -54,7 +56,7 @@ Examples:
   lastro quorum new isoladamente-ate-o-limite --set administradores=ana,bia --set limite=5000000
   lastro quorum new presidente-com-outro-diretor --json > rules.json`;
 
-/** Most combinations shown for one kind of act. */
+/** Maximum number of combinations shown for one kind of act. */
 const MOST_SHOWN = 10;
 
 const textOf = ({ power, range, total, coalitions, facts }: Signers): string => {

@@ -12,7 +12,7 @@ type Options = { rules: string; changedOnly?: boolean; threads: number; json?: b
 
 const maxThreads = 64;
 
-/** Adds `quorum replay`: stored inputs decided again under changed rules. */
+/** Adds `quorum replay`, which decides stored inputs again under changed rules. */
 export const addReplayCommand = (quorum: Command, context: CliContext): void => {
   quorum
     .command('replay')
@@ -81,7 +81,7 @@ const lineOf = (result: ReplayResult): string => {
 
 const LABELS = { gained: 'GAINED', lost: 'LOST', other: 'CHANGED', combinations: 'PEOPLE', same: 'same' };
 
-/** Most combinations named in a line; JSON has all that were compared. */
+/** Maximum number of combinations named in a line. The JSON output has all that were compared. */
 const MOST_SHOWN = 5;
 
 const peopleOf = ({ combinations }: Extract<ReplayResult, { effect: string }>): string => {

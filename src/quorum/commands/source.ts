@@ -17,7 +17,7 @@ export const openSource = ({ stdin }: Pick<CliContext, 'stdin'>, file: string | 
 export const nameOf = (file: string | undefined): string =>
   file === undefined || file === '-' ? 'standard input' : file;
 
-/** @throws ExpectedError for a file that can't be read; other errors as they are. */
+/** Rethrows an error. @throws ExpectedError if a file cannot be read; other errors unchanged. */
 export const refuseUnreadable = (error: unknown, file: string | undefined): never => {
   if (error instanceof ExpectedError || !(error instanceof Error && 'code' in error)) throw error;
   throw new ExpectedError(
@@ -59,7 +59,10 @@ export async function* readLines(
   }
 }
 
-/** Lines are written some thousand at a time: a write for each would cost more than what they say. */
+/**
+ * Returns a buffered line writer that flushes every 64 KiB, since one write per line would cost more than
+ * producing the line.
+ */
 export const openLines = ({ stdout }: Pick<CliContext, 'stdout'>) => {
   let text = '';
   const flush = async (): Promise<void> => {
@@ -68,7 +71,7 @@ export const openLines = ({ stdout }: Pick<CliContext, 'stdout'>) => {
     if (full !== '') await write(stdout, full);
   };
   return {
-    /** Waiting for the write is the backpressure: a slow reader stops the reading of more input. */
+    /** Adds a line. Awaiting the write provides backpressure: a slow consumer pauses the reading of input. */
     add: async (line: string): Promise<void> => {
       text += `${line}\n`;
       if (text.length > 65_536) await flush();
@@ -77,7 +80,7 @@ export const openLines = ({ stdout }: Pick<CliContext, 'stdout'>) => {
   };
 };
 
-/** Reads an option that is an instant. */
+/** Validates a command-line option as an RFC 3339 timestamp. */
 export const readInstant = (text: string): string => {
   if (parseInstant(text)) return text;
   throw new InvalidArgumentError('expected an RFC 3339 timestamp such as 2026-11-22T12:00:00-03:00.');

@@ -122,7 +122,10 @@ const verifyFile = async (context: CliContext, file: string, options: Options): 
     : { status: 'not_authentic', code: signed.code, message: signed.message };
 };
 
-/** Own keys are only looked up: keys that were made just now have signed nothing. */
+/**
+ * Loads the keys to trust. Missing installation keys are never created, since new keys cannot have signed
+ * anything.
+ */
 const trustedKeys = async (context: CliContext, file: string | undefined): Promise<PublicJwks> => {
   if (file !== undefined) return parsePublicJwks(await readSource(context, file), file);
   return publicJwks(await loadSigningKeys({ ...signingKeysFile(context.config()), createIfAbsent: false }));

@@ -5,11 +5,11 @@ import { noCounts } from './interchangeable/people.ts';
 import { findAddition, findInAlternative, findSatisfying } from './interchangeable/search.ts';
 
 /**
- * The fewest people of `counts` whose absence leaves no coalition, which is one more than the absences that
- * are tolerated. `proven` is false when the steps ran out: `fewest` is then a lower bound.
+ * Returns the minimum number of people in `counts` whose absence leaves no coalition, which is one more than
+ * the tolerated absences. If the step budget runs out, `proven` is false and `fewest` is a lower bound.
  *
- * Tries one number after the other from a lower bound. To break the coalitions like a found one, so many of
- * some class must go that too few remain of it; fewer of that class would change nothing.
+ * Uses iterative deepening from a lower bound. To break all coalitions equivalent to a found one, some class
+ * must lose enough people to fall below that coalition's count; removing fewer would change nothing.
  */
 export const fewestAbsences = (
   classes: Classes,
@@ -29,7 +29,10 @@ export const fewestAbsences = (
   return { fewest, proven: false };
 };
 
-/** Whether the absence of `most` people can break every coalition, where no class goes below its floor. */
+/**
+ * Whether the absence of `maxAbsent` people can break every coalition, without any class going below its
+ * floor.
+ */
 const canBreak = (
   classes: Classes,
   counts: Counts,
@@ -53,21 +56,23 @@ const canBreak = (
       const broken = canBreak(classes, without, kept, most - gone, steps);
       if (broken !== false) return broken;
     }
-    // Everything with so many of this class gone has been tried.
+    // All branches that reduce this class below `taken` have been tried.
     kept[own] = taken;
   }
   return false;
 };
 
 /**
- * Steps beyond those given that the bound may take: it is exact for most rules, and worth more than the search from
- * it, but for hundreds of rules over hundreds of groups it would take minutes.
+ * Extra steps beyond the budget that the lower bound may use. The bound is exact for most rules and more
+ * valuable than the search that follows, but without a limit it would take minutes for hundreds of rules over
+ * hundreds of groups.
  */
 const OVERDRAFT = 200_000_000;
 
 /**
- * Every alternative must be broken, and those with nobody in common each take people of their own; an
- * alternative without pairs takes exactly as many as its tightest requirements have to spare.
+ * Returns a lower bound on the absences that break every alternative. Alternatives with no people in common
+ * need separate absences, so their bounds add up. For an alternative without pairs, the slack of its tightest
+ * requirements gives the exact number.
  */
 const lowerBound = (classes: Classes, counts: Counts, steps: Steps): { fewest: number; isExact: boolean } => {
   const bounds: { fewest: number; alternative: ClassAlternative }[] = [];
@@ -86,7 +91,8 @@ const lowerBound = (classes: Classes, counts: Counts, steps: Steps): { fewest: n
     );
     steps.left -= people.length;
     const isApart = people.every((one) => touched[one] !== 1);
-    // Exact when nobody serves two alternatives, and each is broken by its tightest requirements or one person.
+    // The bound is exact if no person serves two alternatives, and each is broken through its tightest
+    // requirements or by one mandatory person.
     if (!isApart || (alternative.conflicts && alternative.mandatory.length === 0)) isExact = false;
     if (!isApart) continue;
     for (const one of people) touched[one] = 1;
@@ -95,7 +101,10 @@ const lowerBound = (classes: Classes, counts: Counts, steps: Steps): { fewest: n
   return { fewest, isExact };
 };
 
-/** A lower bound for one alternative: 0 when it is broken as it is. Anyone mandatory breaks it alone. */
+/**
+ * Returns a lower bound on the absences that break one alternative: 0 if it is already unsatisfied, 1 if it
+ * has a mandatory person.
+ */
 const fewestFor = (
   classes: Classes,
   alternative: ClassAlternative,

@@ -2,7 +2,10 @@ import type { AlternativeResult, Cause } from '../contract.ts';
 import type { AlternativeFindings } from './findings.ts';
 import type { Alternative, Requirement } from './rules.ts';
 
-/** How an alternative stands: what it lacks, requirement by requirement, and the causes beyond mere numbers. */
+/**
+ * Describes an alternative's result: the shortfall of each requirement, and any causes other than a
+ * shortfall.
+ */
 export const describeAlternative = (
   alternative: Alternative,
   findings: AlternativeFindings,
@@ -52,6 +55,9 @@ const causesOf = (
   return causes;
 };
 
-/** Only a number can be: "all" and "majority" of an empty group stand for 1 without asking for more than it has. */
+/**
+ * Whether a numeric minimum exceeds the group's size. "all" and "majority" never do, although they need 1
+ * from an empty group.
+ */
 const isAboveGroupSize = ({ members, need, isNumber }: Requirement): boolean =>
   isNumber && need > members.length;

@@ -119,7 +119,7 @@ describe('the rest of a decision', () => {
     };
     const text =
       '{"at":"2026-11-22T12:00:00Z","act":{"power":"s","amountCents":null,"channel":"c"},"requiresChannelAccess":false,"groups":[],"rules":[],"people":[]}';
-    // Worked out with another program (sha256sum) from the canonical text.
+    // Computed independently from the canonical text, with sha256sum.
     expect(hash(text)).toBe('sha256:672a2b05e8a382a2a6156b9e1f8838d79847d1a3682c51945a364d759cef04c1');
     expect(
       hash(

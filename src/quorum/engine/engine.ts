@@ -13,24 +13,27 @@ import type { RuleFacts } from './rules.ts';
 import { assessRules } from './rules.ts';
 import { decideVersion2 } from './version-2/decide.ts';
 
-/** Written into every decision of a case of version 1; it changes when any input would get another output. */
+/**
+ * The engine version written into every version 1 decision. It must change if any input would get a different
+ * output.
+ */
 export const ENGINE_VERSION = '1';
 
 /** A decision without the hash of its input. */
 export type Decision = Omit<QuorumOutput, 'inputHash'>;
 
 /**
- * Decides whether the people of an input may, together, sign its act. Pure: the same input gives the same
- * output, byte for byte in canonical JSON. The input must have passed `parseInput`; a TypeError is thrown
- * where it names a person, a group or a date that could not be.
- * @param inputHash where it is known already
+ * Decides whether the people of an input may jointly sign its act. Pure: the same input gives the same
+ * output, byte for byte in canonical JSON. The input must have passed `parseInput`; an unknown person or
+ * group, or an invalid date, throws a TypeError.
+ * @param inputHash the hash of the input, if it is already known
  */
 export const decide = (input: QuorumInput, inputHash = hashOf(input)): QuorumOutput => {
   const { engineVersion, ...decision } = decideUnhashed(input);
   return { ...decision, inputHash, engineVersion };
 };
 
-/** The same without the hash of the input, which takes most of the time for large ones. */
+/** Like `decide`, but omits the input hash, which takes most of the time for large inputs. */
 export const decideUnhashed = (input: QuorumInput): Decision =>
   input.version === 2 ? decideVersion2(input) : decidePrepared(prepare(input));
 
@@ -42,8 +45,8 @@ export const hashOf = (input: QuorumInput): string => {
 };
 
 /**
- * Decides a prepared input. The same input may be prepared once and decided often, with the same answer.
- * `find` is the way to search, which changes no exact answer.
+ * Decides a prepared input. An input can be prepared once and decided repeatedly, with the same result.
+ * `find` selects the search algorithm, which does not affect exact results.
  */
 export const decidePrepared = (prepared: Prepared, find = findByNumbers): Decision => {
   const { ids, input, people } = prepared;
@@ -81,8 +84,8 @@ export const decidePrepared = (prepared: Prepared, find = findByNumbers): Decisi
 export type Summary = Pick<Decision, 'verdict' | 'reasons' | 'coalitions'>;
 
 /**
- * The verdict and the coalitions of a prepared input, the same as in its decision, at a fraction of the work:
- * for going through many cases.
+ * Returns only the verdict and coalitions of a prepared input, for bulk processing. They equal those of the
+ * full decision, at a fraction of the cost.
  */
 export const summarize = (prepared: Prepared): Summary => {
   const rules = assessRules(prepared);
@@ -137,7 +140,7 @@ const repairsFor = (
   return repairsOf(ids[rank] ?? '', facts?.reasons ?? []);
 };
 
-/** The verdict in the order of the contract's steps, and every reason whose own condition holds. */
+/** Determines the verdict by the contract's steps, in order, and lists every reason whose condition holds. */
 const concludeVerdict = (
   prepared: Prepared,
   rules: RuleFacts,
@@ -165,7 +168,7 @@ const openReasons = (
   rules: RuleFacts,
   findings: Pick<Findings, 'byEligible' | 'byEligibleAndUncertain'>,
 ): VerdictReason[] => {
-  // A search that hit its bound proves nothing: neither that they cannot, nor that others could.
+  // A search that exhausted its budget proves nothing, so no other reason can be given.
   if (findings.byEligible === 'unknown') return ['too_complex'];
   const reasons: VerdictReason[] = [];
   if (findings.byEligibleAndUncertain === 'yes') reasons.push('uncertain_people');

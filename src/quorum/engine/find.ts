@@ -2,6 +2,9 @@ import { decideByMasks } from './bitmask/engine.ts';
 import type { Findings, Problem } from './findings.ts';
 import { decideByClasses } from './interchangeable/engine.ts';
 
-/** Few people are masks, and every coalition is listed; the others, and what is too much to list, go by classes. */
+/**
+ * Decides small cases by enumerating coalitions as bitmasks, and falls back to classes of interchangeable
+ * people if there are too many people or coalitions.
+ */
 export const findByNumbers = (problem: Problem): Findings =>
   decideByMasks(problem) ?? decideByClasses(problem);

@@ -1,17 +1,20 @@
 import type { InexactField } from '../contract.ts';
 import type { Alternative } from './rules.ts';
 
-/** What is to be found out about people (ranks) and alternatives, without any word of acts, rules or dates. */
+/**
+ * The combinatorial problem that the search solves: people (as ranks) and alternatives, without acts, rules
+ * or dates.
+ */
 export type Problem = {
-  /** Ranks run from 0 to `people` − 1, in the order of the ids. */
+  /** Number of people. Ranks run from 0 to `people` − 1, in id order. */
   readonly people: number;
   readonly eligible: readonly number[];
   readonly uncertain: readonly number[];
   readonly alternatives: readonly Alternative[];
   readonly signed: readonly number[] | undefined;
-  /** By rank: how many repairs make the person eligible, 0 for who is. */
+  /** Number of repairs that make each person eligible, by rank; 0 for an eligible person. */
   readonly repairs: readonly number[];
-  /** Most coalitions to list. */
+  /** Maximum number of coalitions to list. */
   readonly limit: number;
 };
 
@@ -19,15 +22,15 @@ export type Problem = {
 export type SearchResult = 'yes' | 'no' | 'unknown';
 
 export type AlternativeFindings = {
-  /** Whether eligible people satisfy it. */
+  /** Whether eligible people satisfy the alternative. */
   readonly satisfied: boolean;
-  /** Whether they would if its pairs could sign together. */
+  /** Whether eligible people would satisfy the alternative without its `notTogether` pairs. */
   readonly satisfiedButForPairs: boolean;
-  /** Whether different people could fill its requirements, mandatory people and pairs aside. */
+  /** Whether eligible people can fill the requirements, ignoring mandatory people and `notTogether` pairs. */
   readonly filled: boolean;
 };
 
-/** Sets of people are sorted ranks. */
+/** The result of the search. Each set of people is a sorted list of ranks. */
 export type Findings = {
   readonly byEligible: SearchResult;
   readonly byEligibleAndUncertain: SearchResult;
@@ -40,7 +43,7 @@ export type Findings = {
   readonly inexact: readonly InexactField[];
 };
 
-/** What a decision says that may not be proven, in the contract's order. */
+/** The fields of a decision that can be reported as inexact, in the contract's order. */
 export const PROVABLE: readonly InexactField[] = [
   'coalitions',
   'indispensable',

@@ -1,8 +1,8 @@
 import { countBits } from './bitmask/bits.ts';
 
 /**
- * The size of a smallest set of people that meets each of the given sets; undefined when that takes more
- * than `steps` looks at a set. Tries one size after the other: the sizes met in practice are small.
+ * Returns the size of a minimum hitting set of the given sets, or undefined if that takes more than `steps`
+ * set visits. Uses iterative deepening, since the sizes are small in practice.
  */
 export const smallestHittingSet = (sets: readonly number[], steps: number): number | undefined => {
   let left = steps;
@@ -11,7 +11,8 @@ export const smallestHittingSet = (sets: readonly number[], steps: number): numb
     let packed = 0;
     let branch = 0;
     let fewest = 33;
-    // By index: `for … of` over numbers is many times slower here, and this loop is most of a small decision.
+    // An indexed loop: `for … of` over numbers is many times slower here, and this loop dominates a small
+    // decision.
     for (let i = 0; i < sets.length; i++) {
       const set = sets[i] ?? 0;
       left -= 1;
@@ -22,7 +23,7 @@ export const smallestHittingSet = (sets: readonly number[], steps: number): numb
         fewest = choices;
         branch = free;
       }
-      // Sets with nobody in common need a person each.
+      // Disjoint sets each need a different person, which gives a lower bound.
       if ((free & packed) === 0) {
         packed |= free;
         apart += 1;
@@ -36,7 +37,7 @@ export const smallestHittingSet = (sets: readonly number[], steps: number): numb
       const bit = rest & -rest;
       rest &= ~bit;
       if (canHit(size - 1, hit | bit, keep)) return true;
-      // What follows may assume that this person is not taken: every set with them has been tried.
+      // Later branches exclude this person, since every hitting set that includes them has been tried.
       keep |= bit;
     }
     return false;

@@ -20,7 +20,7 @@ const forCases = (check: (input: QuorumInput, random: Random) => void): void => 
   }
 };
 
-/** What does not depend on the order of anything. */
+/** Picks the fields of a decision that do not depend on the order of the input. */
 const ordered = ({
   verdict,
   reasons,
@@ -76,7 +76,7 @@ describe('a decision', () => {
   it('follows names that keep their order', () => {
     forCases((input) => {
       const ids = input.people.map(({ id }) => id).sort();
-      // The new names have the order of the old ones, and nothing else in common with them.
+      // The new ids sort like the old ones, and have nothing else in common with them.
       const nameOf = new Map(ids.map((id, at) => [id, `n${String(at).padStart(2, '0')}`]));
       const rename = (text: string): string => nameOf.get(text) ?? text;
       const renamed = structuredClone(input);
@@ -138,7 +138,7 @@ describe('a decision', () => {
   });
 });
 
-/** The input once the repairs of these people were done, one by one as the decision lists them. */
+/** Returns the input with all repairs that the decision lists for these people applied. */
 const repairedInput = (input: QuorumInput, people: readonly string[]): QuorumInput => {
   const reasons = new Map(decide(input).people.map((person) => [person.id, person.reasons]));
   return {

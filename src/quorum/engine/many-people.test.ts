@@ -66,7 +66,7 @@ describe('many people', () => {
 
   it('get an exact verdict without pairs: 500 of them, where counts suffice and people do not', () => {
     const people = names('p', 500);
-    // Each group reaches into the next; two of them have the same 10 people.
+    // Each group overlaps the next, and two extra groups have the same 10 people.
     const groups = Array.from({ length: 50 }, (_, i) => group(`g${i}`, ...people.slice(i * 10, i * 10 + 15)));
     const twins = [...groups, group('same', ...people.slice(0, 10)), group('also', ...people.slice(0, 10))];
     const mins = Object.fromEntries(groups.map(({ id }) => [id, 10]));

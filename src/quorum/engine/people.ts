@@ -16,7 +16,10 @@ export type PersonFacts = {
   readonly reasons: PersonReason[];
 };
 
-/** The state of a person for the act, with all reasons. `isWithin`: whether the instant is inside a validity. */
+/**
+ * Returns a person's status for the act, with all reasons. `isWithin` tests whether the decision's instant is
+ * inside a validity interval.
+ */
 export const assessPerson = (
   { act, requiresChannelAccess }: QuorumInput,
   { reservations = [], operator }: Person,
@@ -37,8 +40,8 @@ export const assessPerson = (
 };
 
 /**
- * What makes a person eligible who is not: one repair for each reason, in the order of the reasons. A
- * reservation that matches but does not block, such as a high enough limit, needs no repair.
+ * Returns the repairs that would make a person eligible: one per reason, in the same order. A reservation
+ * that matches but does not block, such as a high enough limit, needs no repair.
  */
 export const repairsOf = (person: string, reasons: readonly PersonReason[]): Repair[] =>
   reasons.map((reason): Repair => {
@@ -74,7 +77,7 @@ const isInForce = (
   act: QuorumInput['act'],
   isWithin: (validity: Validity) => boolean,
 ): boolean => {
-  // Read in any case: a date that does not matter to this act says until when the facts stay as they are.
+  // Always evaluated, because even a date that does not affect this act counts towards `stableUntil`.
   const isOutside = reservation.kind === 'validity' && !isWithin(reservation);
   if (!isForAct(reservation, act)) return false;
   if (reservation.kind === 'value_limit')

@@ -8,9 +8,9 @@ export type Span = { readonly from: Instant | undefined; readonly to: Instant | 
 export type Prepared = Readonly<ReturnType<typeof prepare>>;
 
 /**
- * An input with its ids resolved and its dates parsed, ready to be decided any number of times. A person is
- * known by the rank of the id among all ids in UTF-16 order, so that order by id is order by number.
- * @throws TypeError when it did not pass `parseInput`: an id without its person or group
+ * Resolves an input's ids and parses its dates, so that it can be decided any number of times. A person is
+ * identified by the rank of their id in UTF-16 order, so that sorting by rank sorts by id.
+ * @throws TypeError for an unknown person or group, which `parseInput` would have rejected
  */
 export const prepare = (input: QuorumInput) => {
   const at = instantOf(input.at);
@@ -30,7 +30,10 @@ export const prepare = (input: QuorumInput) => {
     rank: rankOf(person.id),
     ...assessPerson(input, person, isWithin),
   }));
-  /** The members of a group at the instant. Memberships of one person never overlap, so that nobody is twice in it. */
+  /**
+   * The members of each group at the instant. A person's memberships never overlap, so there are no
+   * duplicates.
+   */
   const members = new Map(
     input.groups.map((group): [string, number[]] => [
       group.id,
@@ -41,24 +44,27 @@ export const prepare = (input: QuorumInput) => {
   return {
     input,
     at,
-    /** By rank. */
+    /** Person ids, indexed by rank. */
     ids,
     rankOf,
-    /** In the order of the input. */
+    /** Each person's rank, status and reasons, in input order. */
     people,
     members,
-    /** Those that are valid at the instant. */
+    /** The rules that are valid at the instant. */
     rules,
-    /** `NOBODY` when there is none, or when the requester is not among the people. */
+    /** The requester's rank; `NOBODY` if there is none or the requester is not among the people. */
     requester: input.requester === undefined ? NOBODY : (rankById.get(input.requester) ?? NOBODY),
     signed: input.signed?.map(rankOf),
     limit: input.limit ?? 50,
-    /** The next instant after `at` at which a date in the input begins or ends: every one has been read by now. */
+    /**
+     * The first instant after `at` at which anything in the input starts or ends. All dates have been read at
+     * this point.
+     */
     stableUntil: dates.next(),
   };
 };
 
-/** The rank of no person. */
+/** Sentinel rank that means no person. */
 export const NOBODY = -1;
 
 /** Whether the instant is inside `[from, to)`. */

@@ -2,43 +2,49 @@ import type { QuorumInput, Rule, Alternative as Written } from '../contract.ts';
 import { NOBODY, type Prepared } from './prepare.ts';
 import { bandHolds, covers } from './rule-scope.ts';
 
-/** An alternative of a permitting, complete rule that applies, with its numbers worked out. People are ranks. */
+/**
+ * An alternative of an applicable, complete, permitting rule, with its minimums resolved to numbers and its
+ * people to ranks.
+ */
 export type Alternative = {
   readonly rule: Rule;
   readonly id: string;
   readonly requires: readonly Requirement[];
   readonly distinct: boolean;
   readonly mandatory: readonly number[];
-  /** Pairs one after the other. */
+  /** The pairs that may not sign together, flattened: [a, b, a, b, …]. */
   readonly notTogether: ArrayLike<number>;
-  /** The requester, where the alternative excludes one who is among the people. */
+  /** The requester's rank if the alternative excludes them; otherwise `NOBODY`. */
   readonly excluded: number;
   /** False when a group is empty or smaller than its minimum: nobody can satisfy it, whoever is eligible. */
   readonly possible: boolean;
 };
 
-/** `need` people out of the current `members` of a group, who count whether they are eligible or not. */
+/** A requirement for `need` people out of a group's current `members`, which include ineligible people. */
 export type Requirement = {
   readonly group: string;
   readonly members: readonly number[];
   readonly need: number;
-  /** The rule asks for a number, not for "all" or "majority". */
+  /** Whether the minimum is a number rather than "all" or "majority". */
   readonly isNumber: boolean;
 };
 
 export type RuleFacts = {
-  /** A complete rule that forbids applies. */
+  /** Whether a complete forbidding rule applies. */
   readonly forbidden: boolean;
-  /** A rule that forbids applies, whose text could not be read. */
+  /** Whether a forbidding rule with unknown coverage applies. */
   readonly unreadRestriction: boolean;
-  /** A permitting rule applies, whose text could not be read. */
+  /** Whether a permitting rule with unknown coverage applies. */
   readonly unreadRule: boolean;
-  /** No permitting rule applies, read or not. */
+  /** Whether no permitting rule applies, of any coverage. */
   readonly noRule: boolean;
   readonly alternatives: readonly Alternative[];
 };
 
-/** Which rules apply to the act, and what the alternatives of the permitting ones ask for, in input order. */
+/**
+ * Determines which rules apply to the act, and resolves the alternatives of the permitting ones, in input
+ * order.
+ */
 export const assessRules = (prepared: Prepared): RuleFacts => {
   const facts = { forbidden: false, unreadRestriction: false, unreadRule: false, noRule: true };
   const alternatives: Alternative[] = [];
@@ -74,12 +80,12 @@ const resolve = (
     const ranks = members.get(group);
     if (!ranks) throw new TypeError(`expected the id of a group of the input, found "${group}"`);
     const size = ranks.length;
-    // An empty group satisfies nothing: "all" of nobody must not read as fulfilled.
+    // The minimum is at least 1, so that "all" of an empty group is not satisfied.
     const need = typeof min === 'number' ? min : Math.max(1, min === 'all' ? size : Math.floor(size / 2) + 1);
     if (need > size) possible = false;
     return { group, members: ranks, need, isNumber: typeof min === 'number' };
   });
-  // There can be very many.
+  // A typed array, because there can be hundreds of thousands of pairs.
   const pairs = new Uint16Array(2 * notTogether.length);
   for (let i = 0; i < notTogether.length; i++) {
     pairs[2 * i] = rankOf(notTogether[i]?.[0] ?? '');

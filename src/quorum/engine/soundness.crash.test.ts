@@ -1,2 +1,2 @@
-// The same properties, with twenty times as many inputs.
+// Runs the properties of soundness.test.ts with twenty times as many inputs.
 import './soundness.test.ts';

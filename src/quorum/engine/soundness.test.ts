@@ -8,7 +8,8 @@ import type { Finding, LintSubject } from '../lint/finding.ts';
 import { lintRules } from '../lint/lint.ts';
 import { decide } from './engine.ts';
 
-// Small parties with every construct, for what explain and lint promise of any input.
+// Generates small parties that use every construct, to test the guarantees of explain and lint on arbitrary
+// inputs.
 
 const at = '2026-06-15T12:00:00Z';
 const people = ['p1', 'p2', 'p3', 'p4', 'p5'];
@@ -119,7 +120,10 @@ const inputOf = (one: LintSubject, more: Partial<QuorumInput> & Pick<QuorumInput
 
 const hasQuorum = (input: QuorumInput): boolean => decide(input).verdict === 'quorum';
 
-/** Everyone but a few free to sign: what an alternative adds must not depend on who is absent. */
+/**
+ * Suspends the absent people and makes all others eligible, to check that a finding does not depend on who is
+ * absent.
+ */
 const withAbsent = (one: LintSubject, absent: readonly string[]): LintSubject => ({
   ...one,
   people: one.people.map(

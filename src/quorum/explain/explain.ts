@@ -66,14 +66,15 @@ const entryOf = (names: unknown, id: string): string => {
   return typeof name === 'string' ? printable(name) : '';
 };
 
-/** A key as words: `conselho_fiscal` reads "Conselho fiscal". */
+/** Turns an id into words: `conselho_fiscal` becomes "Conselho fiscal". */
 const asWords = (id: string): string => sentence(printable(id).replace(/(?<=\p{L})[_-](?=\p{L}{2})/gu, ' '));
 
 /** The facts with names in place of ids. `context.groupNames` of the input names the groups. */
 const namedScene = (facts: Facts, { language, names, party }: ExplainOptions): Scene => {
   const { input } = facts;
   const say = language === 'pt-BR' ? presentationPtBr : presentationEnglish;
-  // The ids of an order mean nothing to a reader; those of a hand-written case are its author's own labels.
+  // An order's ids mean nothing to a reader and are hidden. In a manually written case, the ids are the
+  // author's labels and are shown.
   const unnamed = (id: string): string => {
     if (!party) return printable(id);
     return input.people.some((one) => one.id === id && one.company) ? say.unnamedCompany : say.unnamed;
@@ -87,7 +88,10 @@ const namedScene = (facts: Facts, { language, names, party }: ExplainOptions): S
   return sceneOf(named, { say, rows: rowWordings[language] }, party ?? {});
 };
 
-/** The decision as people read it: verdict, rule, who signs with whom, who cannot and why, fixes, last valid day. Pure. */
+/**
+ * Presents a decision for readers: verdict, rule, who signs with whom, who cannot and why, fixes, and last
+ * valid day. Pure.
+ */
 export const present = (input: QuorumInput, output: QuorumOutput, options: ExplainOptions): Presentation =>
   presentScene(namedScene(factsOf(input, output, options), options));
 
@@ -109,10 +113,10 @@ export const explainInParts = (
 };
 
 /**
- * The decision in plain text, for a lawyer: what lapsed and what heals it, who may sign, who may not and why, which
- * combinations would do, the shortest way to one, and until when. It states the facts of the input and the output
- * and nothing else; dates are in São Paulo time. Pure: the same decision gives the same text. A case of version 1 is
- * decided by version 2 as well, which alone knows of terms that ended and of what renewing them would change.
+ * Explains a decision in plain text, for a lawyer: expired terms and their remedies, who may sign, who may
+ * not and why, the sufficient combinations, the shortest way to reach one, and how long the decision is
+ * valid. It states only facts from the input and the output, with dates in São Paulo time. Pure. A version 1
+ * case is also decided as version 2, since only that reports ended terms and the effect of renewing them.
  */
 export const explain = (input: QuorumInput, output: QuorumOutput, options: ExplainOptions): string =>
   explainInParts(input, output, options).text;
@@ -138,7 +142,10 @@ const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string 
     .join('\n\n')}\n`;
 };
 
-/** Its search can take a hundred times as long as the decision, and where there is quorum it has nothing to add. */
+/**
+ * Returns the version 2 decision of a case. If there is a quorum, its search is skipped: it would add
+ * nothing, and can take a hundred times as long as the decision.
+ */
 const inVersion2 = (input: QuorumInput, output: QuorumOutput): Facts['full'] => {
   if (input.version === 2) return output;
   const same = toVersion2(input);
@@ -203,7 +210,10 @@ const reasonLines = (facts: Facts): string[] => {
   return output.reasons.map((reason) => bullet(textOfReason(reason)));
 };
 
-/** What keeps people uncertain: a text that nobody read is a doubt, a registry that is silent a technical failure. */
+/**
+ * Classifies why people are uncertain: an unread reservation text, a registry that did not respond (a
+ * technical failure), or both.
+ */
 const doubtOf = ({ people }: QuorumOutput): 'unread' | 'unanswered' | 'both' => {
   const codes = new Set(
     people
@@ -220,7 +230,7 @@ const numbered = ({ words, person }: Facts, sets: readonly string[][]): string[]
 const coalitionSection = (facts: Facts): Section[] => {
   const { output, words, person } = facts;
   const { total, totalExact, minimal } = output.coalitions;
-  // Whoever reads combinations under a prohibition takes them for what they are not.
+  // Combinations are omitted for a forbidden act, since a reader could mistake them for permission to sign.
   if (output.reasons.includes('forbidden')) return [];
   if (total === 0)
     return [{ title: words.coalitions({ listed: 0, total, exact: totalExact }), lines: [emptyLine(facts)] }];
@@ -284,7 +294,10 @@ const ruleLines = ({ input, output, words, person, group, fact }: Facts): string
     ];
   });
 
-/** What lapsed comes first: it is the usual cause, and one document heals it. */
+/**
+ * Lists the expired terms. They come first because they are the most common cause, and one document fixes
+ * them.
+ */
 const lapsedLines = (facts: Facts): string[] => {
   const { output, full, words, person, group } = facts;
   if (output.verdict === 'quorum') return [];

@@ -4,11 +4,11 @@ import type { Wording } from './wording-pt-br.ts';
 
 export type Section = { title?: string; lines: string[] };
 
-/** What an explanation is made of. */
+/** The data and wording from which an explanation is built. */
 export type Facts = {
   input: QuorumInput;
   output: QuorumOutput;
-  /** The decision of version 2: the output itself, or that of the same case. */
+  /** The version 2 decision: the output itself, or that of the case converted to version 2. */
   full: Omit<QuorumOutput, 'inputHash'>;
   words: Wording;
   person: (id: string) => string;
@@ -16,7 +16,10 @@ export type Facts = {
   fact: (id: string) => string;
 };
 
-/** A line break or a control character inside an id or a text would let it pass for a line of ours. */
+/**
+ * Replaces line breaks and control characters, with which an id or a text could forge lines of the
+ * explanation.
+ */
 export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, ' ').trim();
 
 const printableReservation = (reservation: Reservation): Reservation => ({
@@ -32,7 +35,7 @@ const printableReservation = (reservation: Reservation): Reservation => ({
 export const bullet = (text: string): string => `- ${text}`;
 export const nested = (text: string): string => `  - ${text}`;
 
-/** A part of a sentence as one that stands alone. */
+/** Capitalises the first letter, so that a phrase can stand as a sentence. */
 export const sentence = (text: string): string => text.charAt(0).toLocaleUpperCase() + text.slice(1);
 
 export const amountText = ({ input, words }: Facts): string | null => {
@@ -40,7 +43,7 @@ export const amountText = ({ input, words }: Facts): string | null => {
   return input.act.amountCents === null ? null : words.money(input.act.amountCents);
 };
 
-/** The membership that a decision speaks of: the one that ended last, or the current one. */
+/** Returns a person's current membership in a group, or else the one that ended last. */
 const membershipOf = ({ input }: Facts, group: string, person: string) => {
   const own = (input.groups.find(({ id }) => id === group)?.members ?? []).filter(
     (member) => member.person === person,
@@ -55,7 +58,10 @@ const membershipOf = ({ input }: Facts, group: string, person: string) => {
 export const endOf = (facts: Facts, group: string, person: string): string =>
   facts.words.lastDay(membershipOf(facts, group, person)?.to ?? '');
 
-/** When a person whose term ended is a member again: they are on leave, and nothing has to be renewed. */
+/**
+ * Returns the start of a person's next membership in a group, if any. Such a person is only on leave, and
+ * needs no renewal.
+ */
 export const returnOf = ({ input }: Facts, group: string, person: string): string | undefined =>
   (input.groups.find(({ id }) => id === group)?.members ?? [])
     .flatMap(({ person: member, from }) =>
@@ -87,7 +93,7 @@ export const isImpeded = (facts: Facts): boolean =>
       (reason === 'facts_missing' && liftingFacts(facts).length > 0),
   );
 
-/** The reservation that a reason or a repair names, of a person or of one instrument. */
+/** Returns the reservation that a reason or repair refers to, of a person or of one membership. */
 export const reservationOf = (
   facts: Facts,
   owner: { person: string; group?: string },

@@ -8,7 +8,7 @@ import { alternativeOf, barredPairs, type Scene } from './scene.ts';
 type Summary = Pick<Presentation, 'headline' | 'details'>;
 type Parts = Pick<Presentation, 'combinations' | 'people'>;
 
-/** A headline names people only if it can be read at a glance. */
+/** Maximum number of combinations that a headline spells out, so that it can be read at a glance. */
 const maxNamed = 3;
 
 /** First names, unless two people share one. */
@@ -62,7 +62,7 @@ const withQuorum = (scene: Scene, parts: Parts): Summary => {
 const shortfall = ({ missing }: AlternativeResult): number =>
   missing.reduce((sum, { have, need }) => sum + need - have, 0);
 
-/** Why the alternative that is closest to being met is not. */
+/** Describes why the alternative that is closest to being satisfied fails. */
 const obstacle = (scene: Scene, { people }: Parts): string => {
   const { say, input, output } = scene;
   const distance = (result: AlternativeResult): number => shortfall(result) + result.causes.length;
@@ -127,7 +127,7 @@ const withoutQuorum = (scene: Scene, parts: Parts): Summary => {
   return { headline: obstacle(scene, parts), details: able.length > 5 ? [] : [say.onlyThese(able)] };
 };
 
-/** What an undetermined decision is waiting for. */
+/** Summarises the information that an undetermined decision still needs. */
 export const pendingSummary = (scene: Scene): Summary => {
   const { say, output } = scene;
   const has = (reason: (typeof output.reasons)[number]): boolean => output.reasons.includes(reason);

@@ -1,6 +1,6 @@
 /**
- * The texts that stand under one of the given keys, at any depth, each once: whom or what unchecked rules and
- * groups name. Rules can then be parsed on their own, with everyone they name taken to exist.
+ * Collects the distinct strings under any of the given keys, at any depth, such as the ids that unvalidated
+ * rules and groups refer to. Rules can then be parsed on their own, by assuming that all those ids exist.
  */
 export const namesIn = (value: unknown, keys: readonly string[]): string[] => {
   const names = new Set<string>();

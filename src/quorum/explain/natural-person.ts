@@ -10,7 +10,8 @@ const coSigners = ({ input, rules }: Scene, holder: string) => {
     (among.find((rule) => rule.id === id)?.alternatives?.[0]?.mandatory ?? []).filter(
       (one) => one !== holder,
     );
-  // An adult's own rule names nobody but the spouse. Under curatorship there is no such rule.
+  // An adult's `own-signature` rule has no co-signer other than the spouse. Under curatorship that rule does
+  // not exist.
   const stated = input.context?.spouse;
   const spouse = typeof stated === 'string' ? [stated] : mandatory('own-signature');
   const assisted = rules.find(({ id }) => id === 'assisted-signature');
@@ -32,7 +33,10 @@ const refusal = (scene: Scene, holder: PresentedPerson | undefined): Pick<Parts,
     : { headline: say.person.cannotSign, details: [say.person.needsRepresentative] };
 };
 
-/** The decision on a person who signs for themselves: alone, assisted, or with spousal consent. */
+/**
+ * Presents the decision for a natural person who signs for themselves: alone, assisted, or with spousal
+ * consent.
+ */
 export const presentNaturalPerson = (scene: Scene, people: readonly PresentedPerson[]): Parts => {
   const { say, input, verdict, names, words } = scene;
   const [own] = input.people;

@@ -9,7 +9,10 @@ import { isOfAttorneys, type RowWording } from './row-wording.ts';
 type Judged = QuorumOutput['people'][number];
 type Membership = NonNullable<QuorumOutput['memberships']>[number];
 
-/** Who may sign, who may not, and whose terms ended. The first list has the people whom the presentation lets sign. */
+/**
+ * Builds the sections on who may sign, who may not, and whose terms ended. The first lists exactly the people
+ * whom the presentation shows as signers.
+ */
 export const peopleSections = (facts: Facts, presented: readonly PresentedPerson[]): Section[] => {
   const { words, output } = facts;
   const isForbidden = output.reasons.includes('forbidden');
@@ -67,7 +70,9 @@ const reservationText = (facts: Facts, owner: { person: string; group?: string }
   return `${words.reservation(reservation)}; ${reason}`;
 };
 
-/** Terms and instruments of the groups that the rules ask for, where they do not count, or not in full. */
+/**
+ * Returns the memberships that do not count, or not fully, in the groups that the applicable rules require.
+ */
 const impairedMemberships = (facts: Facts): Membership[] => {
   const groups = groupsAsked(facts);
   return (facts.full.memberships ?? []).filter(({ group }) => groups.has(group));
@@ -95,10 +100,10 @@ const membershipLines = (facts: Facts): string[] =>
     ),
   ]);
 
-/** A person among those who sign: their groups, and what stands in the way, a sentence each. */
+/** A person's groups and impediments, with one sentence per impediment. */
 export type ExplainedPerson = { groups: string[]; impediments: string[] };
 
-/** The same facts as in the text, by person, for who shows them in rows. */
+/** Returns the explanation's facts by person id, for display in table rows. */
 export const explainedPeople = (facts: Facts, rows: RowWording): Record<string, ExplainedPerson> => {
   const { words, input } = facts;
   const reservation = (owner: { person: string; group?: string }, index: number): string =>

@@ -16,7 +16,9 @@ const person = z
   })
   .meta({ title: 'PresentedPerson' });
 
-/** One decision as people read it. Pages, documents, notifications and the explanation all render this. */
+/**
+ * The human-readable form of a decision. Pages, documents, notifications and the explanation all render it.
+ */
 export const presentationSchema = z
   .object({
     verdict: z.enum(['quorum', 'no_quorum', 'undetermined']),

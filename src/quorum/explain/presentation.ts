@@ -17,7 +17,7 @@ const combinationsOf = (scene: Scene): Presentation['combinations'] =>
     }))
     .sort((one, other) => one.people.length - other.people.length || scene.compare(one.text, other.text));
 
-/** Whom to add to the signers that the order names. */
+/** Returns remedies that add people to the order's named signers so that they form a quorum. */
 const missingSigners = ({ input, output, party, say, person }: Scene): Remedy[] => {
   const signed = output.people.flatMap(({ id }) => (party.chosen?.includes(id) ? [id] : []));
   return (decideUnhashed({ ...input, signed }).signed?.completions ?? []).map((added) => ({
@@ -28,7 +28,10 @@ const missingSigners = ({ input, output, party, say, person }: Scene): Remedy[] 
   }));
 };
 
-/** Only remedies that are enough on their own: none while a source is down or a restriction is unread. */
+/**
+ * Returns only the remedies that suffice on their own, so none while a source is unavailable or a restriction
+ * is unread.
+ */
 const sufficientRemedies = (scene: Scene): Remedy[] => {
   const { output, verdict, party, rows } = scene;
   if (verdict === 'quorum') return [];
@@ -64,7 +67,10 @@ const validityOf = ({
   return { lastValidDay, validity: say.validUntil(when) };
 };
 
-/** Reasons under which a list of representatives would suggest that some of them may sign. */
+/**
+ * Verdict reasons for which representatives are not listed, since the list would suggest that some of them
+ * may sign.
+ */
 const withoutPeople = new Set(['forbidden', 'no_rule', 'source_unavailable']);
 
 export const presentScene = (scene: Scene): Presentation => {

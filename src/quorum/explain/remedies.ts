@@ -9,7 +9,10 @@ export type Remedy = { steps: { person: string | null; text: string }[]; signers
 export const canBeFixed = ({ output }: Facts): boolean =>
   output.coalitions.total === 0 && output.alternatives.length > 0 && !output.reasons.includes('forbidden');
 
-/** For very large cases version 1 finds more repairs than version 2 tries, but it knows nothing about terms. */
+/**
+ * Returns the nearest repairs of version 2, which cover ended terms. For very large cases, where that search
+ * is inexact, it prefers those of version 1.
+ */
 export const nearestOf = ({ output, full }: Facts): QuorumOutput['nearest'] =>
   full.inexact.includes('nearest') && output.nearest.length > 0 ? output.nearest : full.nearest;
 

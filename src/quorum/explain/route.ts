@@ -19,7 +19,7 @@ const bodySchema = z
   })
   .meta({ title: 'PresentationRequest', examples: [{ input: inputExample }] });
 
-/** `POST /v1/quorum/presentations`: a case's decision in words. */
+/** `POST /v1/quorum/presentations`: decides a case and returns its human-readable presentation. */
 export const presentationRoute =
   (decisions: Pick<Decisions, 'decide' | 'present'>): Routes =>
   (app) => {

@@ -3,7 +3,10 @@ import type { Wording } from './wording-pt-br.ts';
 
 const isBefore = (one: string, other: string): boolean => Date.parse(one) <= Date.parse(other);
 
-/** Members of such a group hold a power of attorney (procuração), not an elected term. */
+/**
+ * Whether a group's name suggests that its members hold a power of attorney (procuração) rather than an
+ * elected term.
+ */
 export const isOfAttorneys = (group: string): boolean => /procura|attorney/i.test(group);
 
 const periods = {
@@ -16,8 +19,8 @@ const periods = {
 };
 
 /**
- * The same facts as in the explanation, for a row beside a person's name: the impediment, or its fix,
- * in a short phrase. `Wording` has the dates and the money of the language.
+ * Short Portuguese phrases for an impediment or its fix, shown in a row beside a person's name. Dates and
+ * amounts are formatted by `Wording`.
  */
 const ptBr = {
   reservation: (

@@ -1,13 +1,16 @@
 import type { Alternative, Rule } from '../contract.ts';
 import type { Scene } from './scene.ts';
 
-/** Further alternatives are counted, not described. */
+/** Maximum number of alternatives to describe; further ones are only counted. */
 const maxAlternatives = 4;
 
 const isSingle = ({ requires = [], mandatory = [] }: Alternative): boolean =>
   requires.length + mandatory.length === 1 && requires.every(({ min, by }) => min === 1 && by !== 'weight');
 
-/** A majority, a weight or overlapping requirements can be met by one person or by several. */
+/**
+ * Whether an alternative always needs several people. A majority, a weight or cumulative requirements may be
+ * met by one.
+ */
 const isJoint = ({ requires = [], mandatory = [], counting, mandatoryCounts }: Alternative): boolean => {
   const heads = requires.map(({ min, by }) => (typeof min === 'number' && by !== 'weight' ? min : 1));
   const total = heads.reduce((sum, count) => sum + count, 0);
@@ -17,7 +20,7 @@ const isJoint = ({ requires = [], mandatory = [], counting, mandatoryCounts }: A
 
 const bandText = ({ say, words }: Scene, { band }: Rule): string[] => {
   const min = band?.minCents ? words.money(band.minCents) : null;
-  // Bands exclude their upper end; people read an inclusive limit.
+  // A band's upper bound is exclusive, but readers expect an inclusive limit.
   const max = band?.maxCents == null ? null : words.money(band.maxCents - 1);
   return min === null && max === null ? [] : [say.rule.band(min, max)];
 };

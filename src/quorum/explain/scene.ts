@@ -10,7 +10,7 @@ import type { RowWording } from './row-wording.ts';
 export type PartyContext = {
   /** Set for a natural person who signs for themselves; `unknown` and `deceased` have no people in the input. */
   person?: 'known' | 'unknown' | 'deceased' | undefined;
-  /** The signers that the order names; absent: anybody in a combination. */
+  /** The signers that the order names. If absent, anyone in a combination may sign. */
   chosen?: readonly string[] | undefined;
   /** Everybody who is asked to sign, including people whose combinations are not listed. */
   signers?: readonly string[] | undefined;
@@ -23,7 +23,7 @@ export type Scene = Facts & {
   party: PartyContext;
   /** The party's verdict: `no_quorum` also if the chosen signers form no combination. */
   verdict: QuorumOutput['verdict'];
-  /** Empty without a quorum. */
+  /** The combinations that may sign; empty without a quorum. */
   coalitions: QuorumOutput['coalitions'];
   /** The permitting rules that apply to the act, including those of representing companies. */
   rules: Rule[];

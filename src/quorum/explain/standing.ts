@@ -8,7 +8,9 @@ import { barredPairs, type Scene } from './scene.ts';
 
 type Judged = QuorumOutput['people'][number];
 
-/** How the applicable rules reach a person: the best of all their memberships and mandatory places. */
+/**
+ * How the applicable rules relate to a person: the best status among their memberships and mandatory roles.
+ */
 type Reach = 'counts' | 'uncertain' | 'lapsed' | 'requester' | 'outside';
 
 const bestFirst: readonly Reach[] = ['counts', 'uncertain', 'lapsed', 'requester', 'outside'];
@@ -48,8 +50,8 @@ const powersEnd = ({ input }: Scene, id: string, terms: readonly (Validity & { e
 };
 
 /**
- * Every person of a decision with their standing and the reasons for it. `signs` is given to exactly the people in a
- * combination, so no renderer has to infer it from statuses.
+ * Returns every person of a decision with their standing and the reasons for it. Exactly the people in a
+ * combination get `signs`, so no renderer has to infer it from statuses.
  */
 export const presentPeople = (scene: Scene): PresentedPerson[] => {
   const { input, output, say, party, coalitions, verdict } = scene;

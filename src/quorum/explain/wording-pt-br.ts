@@ -77,8 +77,9 @@ const inexactNames: Record<InexactField, string> = {
 };
 
 /**
- * Every sentence of an explanation. Names and texts come in ready to print; money is cents of BRL. The other language
- * states the same facts sentence by sentence, which the golden tests compare.
+ * Every sentence of an explanation, in Portuguese. Names and texts are passed in ready to print; amounts are
+ * cents of BRL. The English wording states the same facts sentence by sentence, which the snapshot tests
+ * check.
  */
 export const ptBr = {
   headline: {
@@ -113,7 +114,7 @@ export const ptBr = {
     too_complex:
       'Limite do cálculo: o caso é grande demais para que se prove que há quórum ou que não há. Não é uma recusa.',
   },
-  /** Because a reservation was not read, because the registry did not answer, or some of each. */
+  /** Wording by cause of the uncertainty: an unread reservation, a registry that did not respond, or both. */
   uncertainPeople: {
     unread: 'Dúvida: o quórum depende de pessoas com ressalva que não foi interpretada.',
     unanswered: 'Falha técnica: o quórum depende de pessoas sobre as quais o cadastro não respondeu.',
@@ -121,7 +122,7 @@ export const ptBr = {
   },
   factsMissing: (facts: readonly string[]) =>
     `Falta registrar${facts.length > 0 ? `: ${list(facts)}` : ' um documento de que a regra depende'}. Sem isso nada se conclui.`,
-  /** What lapsed, and what heals it; `end` is the last day of the term. */
+  /** Describes an expired term and the document that renews it; `end` is the last day of the term. */
   lapsed: ({ person, group, end }: { person: string; group: string; end: string }) =>
     `O mandato de ${person} no grupo ${group} terminou em ${end}; falta registrar a ata ou a procuração que o renova.`,
   forbidden: (names: readonly RuleName[]) => `Proibição: o ato é proibido pela ${rules(names)}.`,
@@ -136,7 +137,10 @@ export const ptBr = {
   blocked: 'Quem não pode assinar, e por quê',
   uncertain: 'Situação não confirmada (nem sim, nem não)',
   nobody: 'Ninguém.',
-  /** Without an impediment of their own they can sign nothing here: it is forbidden, or no rule asks for them now. */
+  /**
+   * Heading for people who have no impediment but cannot sign because the act is forbidden. `outside` is for
+   * those whom no rule requires.
+   */
   inVain: 'Sem impedimento próprio; mas o ato é proibido, assine quem assinar',
   outside: 'Sem impedimento, mas não são chamados a assinar',
   memberships: 'Mandatos e procurações que não valem, ou não valem por inteiro',
@@ -151,7 +155,9 @@ export const ptBr = {
   onLeave: (lastDay: string) => `pessoa afastada até ${lastDay}`,
   awaitReturn: (name: string, day: string) => `aguardar a volta de ${name}, em ${day}`,
   inGroup: (person: string, group: string) => `${person}, grupo ${group}`,
-  /** A noun, with its limit, dates or text, and the acts that it is restricted to. */
+  /**
+   * Describes a reservation as a noun phrase, with its limit, dates or text, and the acts that it applies to.
+   */
   reservation: (reservation: Reservation): string => {
     const scope = restriction(reservation);
     switch (reservation.kind) {
@@ -167,7 +173,7 @@ export const ptBr = {
         return `ressalva não interpretada (${reservation.text === undefined ? 'sem texto' : `“${reservation.text}”`}${scope})`;
     }
   },
-  /** Why it keeps the person from signing. */
+  /** Why a reservation prevents the person from signing, by kind. */
   reservationReason: {
     value_limit: (value: string) => `este ato é de ${value}`,
     period_limit: (value: string) => `este ato é de ${value}`,

@@ -5,7 +5,7 @@ import { type OutboxDeps, postMessage } from '../../platform/messaging/outbox.ts
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Forecast } from './forecast.ts';
 
-/** A company that has no lasting quorum, by the name of its case. */
+/** A company that has no quorum or will lose it, identified by the name of its case. */
 export type Loss = { readonly case: string } & Exclude<Forecast, { outlook: 'kept' }>;
 
 export type AnnounceDeps = OutboxDeps & {
@@ -15,7 +15,7 @@ export type AnnounceDeps = OutboxDeps & {
   readonly notice: (message: string) => void;
 };
 
-/** Of what it says, so that a forecast that is made each night tells of a loss once. */
+/** Derives the message id from its content, so that a nightly forecast announces each loss only once. */
 const idOf = (areaId: string, { case: name, at, outlook }: Loss): string =>
   `fct_${createHash('sha256')
     .update(JSON.stringify([areaId, name, at, outlook]))
@@ -23,8 +23,8 @@ const idOf = (areaId: string, { case: name, at, outlook }: Loss): string =>
     .slice(0, 26)}`;
 
 /**
- * Tells an area which companies lose quorum: a message `quorum.expiring` for each loss that it was not told of, and one
- * incident that stays open while there are any. Answers how many messages are new.
+ * Notifies an area of the companies that lose quorum: sends one `quorum.expiring` message per new loss, and
+ * keeps one incident open while any loss remains. Returns the number of new messages.
  */
 export const announceLosses = async (
   deps: AnnounceDeps,
@@ -34,7 +34,7 @@ export const announceLosses = async (
   const at = deps.clock();
   const posted = await transaction(deps.pool, async (tx) => {
     const all = losses.map((loss) => ({ id: idOf(areaId, loss), loss }));
-    // Forecasts of one area that are made at the same time tell of a loss once, too.
+    // Serialises concurrent forecasts of one area, so that they do not announce a loss twice.
     await tx.query('SELECT pg_advisory_xact_lock(hashtextextended($1, 0))', [`quorum.expiring ${areaId}`]);
     const known = await tx.query<{ id: string }>(
       'SELECT mensagem_id AS id FROM mensagens WHERE mensagem_id = ANY ($1)',

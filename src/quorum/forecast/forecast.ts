@@ -4,7 +4,7 @@ import { compareTexts } from '../engine/rule-scope.ts';
 import { toVersion2 } from '../engine/version-2/upgrade.ts';
 import { daysAfter } from '../input/instant.ts';
 
-/** What ends, or begins, when a quorum is lost. */
+/** A change that causes a loss of quorum: something that ends, or a prohibition that begins. */
 export type LossCause =
   | { kind: 'membership'; group: string; person: string; code: string }
   | { kind: 'person'; person: string; code: string }
@@ -12,8 +12,9 @@ export type LossCause =
   | { kind: 'prohibition'; rule: string };
 
 /**
- * What becomes of one case within the days asked for. `lost`: it has quorum now and none from `at` on, until `regainedAt`
- * where that comes within the same days. `none`: it has none now. `nearest` is the first way back.
+ * The outlook of one case within the horizon. `lost`: it has quorum now and loses it at `at`, until
+ * `regainedAt` if that is also within the horizon. `none`: it has no quorum now. `nearest` is the first
+ * repair set that restores it.
  */
 export type Forecast =
   | { outlook: 'kept'; context?: Record<string, unknown> }
@@ -28,12 +29,13 @@ export type Forecast =
       context?: Record<string, unknown>;
     };
 
-/** Dates of one case that are looked at; a case with more is beyond any that a company has. */
+/** Maximum number of dates examined per case, far more than any real company has. */
 const MOST_DATES = 1_000;
 
 /**
- * Decides a case at `from` and at each date that matters within `days` of 24 hours: when it loses quorum, why, and what would
- * heal it. Everything but the dates stays as it is, operators and amounts used included. Pure.
+ * Forecasts when a case loses quorum, why, and how to restore it, by deciding it at `from` and at each
+ * relevant date within `days` 24-hour days. Only the time varies; operator statuses and used amounts stay as
+ * given. Pure.
  */
 export const forecast = (input: QuorumInput, { from, days }: { from: string; days: number }): Forecast => {
   const { signed: _, ...rest } = toVersion2(input);
@@ -71,7 +73,7 @@ export const forecast = (input: QuorumInput, { from, days }: { from: string; day
   };
 };
 
-/** What is worse after a date than before it. */
+/** Compares the decisions before and after a date, and returns the changes for the worse. */
 const causesOf = (input: QuorumInput, before: Decision, after: Decision): LossCause[] => {
   const heldBefore = new Set(
     before.memberships
@@ -102,7 +104,7 @@ const causesOf = (input: QuorumInput, before: Decision, after: Decision): LossCa
   return [
     ...memberships,
     ...people,
-    // A forbidden act has no alternatives: its rules did not end.
+    // A forbidden act lists no alternatives, which does not mean that its rules ended.
     ...(after.reasons.includes('forbidden')
       ? []
       : [...rulesOf(before)]

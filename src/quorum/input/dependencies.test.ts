@@ -3,7 +3,7 @@ import { newCase, requires, rule } from '../../../test/quorum/case.ts';
 import type { QuorumInput } from '../contract.ts';
 import { parseInput } from './parse.ts';
 
-/** The pointers of what is refused; messages say what was expected. */
+/** Returns the pointers of a case's violations, and checks that each message starts with "expected". */
 const refused = (more: Partial<QuorumInput> | Record<string, unknown>): string[] => {
   const parsed = parseInput(JSON.stringify({ ...newCase({ version: 2 }), ...more }));
   if (parsed.ok) return [];

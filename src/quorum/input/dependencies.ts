@@ -1,9 +1,9 @@
 import { asList, asRecord, type Fields, type Refuse, show } from './values.ts';
 
 /**
- * What only a case of version 2 can say wrongly of itself: facts and grants that do not exist, people without a
- * weight where weights count, companies where natural people belong, and anything that depends on itself.
- * Members of a wrong shape are passed over: they have been reported.
+ * Checks the references specific to version 2: unknown facts and source memberships, missing weights in
+ * weighted groups, companies used in place of natural persons, and cycles. Malformed fields are skipped,
+ * since the shape check has reported them.
  */
 export const checkDependencies = (input: Fields, facts: ReadonlySet<string>, refuse: Refuse): void => {
   const rules = recordsOf(input.rules);
@@ -55,7 +55,7 @@ const checkFacts = ({ rules, refuse }: Context, facts: ReadonlySet<string>): voi
   }
 };
 
-/** A grant is known by its group and its person, who has one at a time there. */
+/** Identifies a membership by group and person; a person has at most one at a time in a group. */
 const keyOf = (group: unknown, person: unknown): string => JSON.stringify([group, person]);
 
 const checkGrants = ({ input, refuse }: Context): void => {
@@ -123,7 +123,7 @@ const checkCompanies = (context: Context): void => {
   checkCircles(context);
 };
 
-/** A company that signs by itself, through whatever companies between. */
+/** Rejects a company that represents itself, directly or through other companies. */
 const checkCircles = ({ input, rules, companies, refuse }: Context): void => {
   const members = new Map(
     recordsOf(input.groups).map(({ value }) => [
@@ -150,10 +150,16 @@ const checkCircles = ({ input, rules, companies, refuse }: Context): void => {
   }
 };
 
-/** Longest chain of grants or companies: far beyond any that exists, and short enough to follow. */
+/**
+ * Maximum length of a chain of delegations or companies: far above any real one, and short enough to
+ * traverse.
+ */
 const LONGEST_CHAIN = 100;
 
-/** The keys whose links never come to an end: those in a circle, leading into one, or at the head of too long a chain. */
+/**
+ * Returns the keys whose chain of links does not terminate: those in a cycle, leading into one, or starting a
+ * chain that is too long.
+ */
 const endless = (links: ReadonlyMap<string, readonly string[]>): Set<string> => {
   const open = new Set(links.keys());
   for (let round = 0; round < LONGEST_CHAIN; round++) {

@@ -1,8 +1,8 @@
 import { isLocalDate } from '../../shared/local-days.ts';
 
 /**
- * An instant as whole seconds since 1970-01-01T00:00:00Z and the digits of its fraction, without trailing
- * zeros. Text digits keep any precision: two dates that differ by a nanosecond must not compare as equal.
+ * An instant as whole seconds since 1970-01-01T00:00:00Z plus its fractional digits, without trailing zeros.
+ * The fraction is a string to keep any precision: two instants a nanosecond apart must not compare as equal.
  */
 export type Instant = { readonly seconds: number; readonly fraction: string };
 
@@ -13,12 +13,13 @@ const YEAR_0 = -62_167_219_200;
 const YEAR_10000 = 253_402_300_800;
 
 /**
- * Reads an RFC 3339 date-time: an offset is required, `t` and `z` may be lower-case, fractions may have any
- * length. Answers undefined for anything else, for dates that the calendar lacks, for leap seconds (an
- * instant that the usual clocks cannot tell from the next second) and outside the years 0000 to 9999 in UTC.
+ * Parses an RFC 3339 date-time. An offset is required, `t` and `z` may be lower-case, and fractions may have
+ * any length. Returns undefined for anything else, for nonexistent dates, for leap seconds (which ordinary
+ * clocks cannot distinguish from the next second), and outside the years 0000 to 9999 in UTC.
  */
 export const parseInstant = (text: string): Instant | undefined => {
-  // The dates of one input are mostly the same few, and each is asked for by the checks and by the decision.
+  // Caches the last result: an input mostly repeats a few dates, and both validation and the decision parse
+  // each.
   if (text !== last.text) last = { text, instant: readInstant(text) };
   return last.instant;
 };
@@ -33,14 +34,14 @@ const readInstant = (text: string): Instant | undefined => {
   return { seconds, fraction: withoutTrailingZeros(fraction) };
 };
 
-/** The instant of a text that was checked before. @throws TypeError where it is none. */
+/** Parses an already validated timestamp. @throws TypeError if it is invalid. */
 export const instantOf = (text: string): Instant => {
   const instant = parseInstant(text);
   if (!instant) throw new TypeError(`expected an RFC 3339 instant, found "${text}"`);
   return instant;
 };
 
-/** The instant so many days of 24 hours after another, at most the last second that can be written. */
+/** Adds a number of 24-hour days to an instant, capped at the last second of the year 9999. */
 export const daysAfter = (text: string, days: number): string => {
   const start = instantOf(text);
   return formatInstant({ ...start, seconds: Math.min(start.seconds + days * 86_400, YEAR_10000 - 1) });
@@ -49,7 +50,7 @@ export const daysAfter = (text: string, days: number): string => {
 /** Negative when `a` is before `b`, 0 when they are the same instant, positive when it is after. */
 export const compareInstants = (a: Instant, b: Instant): number => {
   if (a.seconds !== b.seconds) return a.seconds - b.seconds;
-  // The digits after the point order like text: "45" < "5" as 0.45 < 0.5.
+  // Fractional digits compare correctly as strings: "45" < "5", as 0.45 < 0.5.
   return a.fraction < b.fraction ? -1 : a.fraction > b.fraction ? 1 : 0;
 };
 

@@ -51,7 +51,10 @@ const valid = newCase({
   limit: 1000,
 });
 
-/** The pointers of what is wrong with the valid case once `value` stands at `pointer` (nothing: taken away). */
+/**
+ * Sets `value` at `pointer` in the valid case, or deletes the field if undefined, and returns the pointers of
+ * the violations.
+ */
 const wrongWith = (pointer: string, value?: unknown): string[] => {
   const input: unknown = structuredClone(valid);
   const path = pointer.split('/').slice(1);
@@ -253,7 +256,7 @@ describe('a refused input', () => {
       '/groups/1/members/1',
       '/groups/1/members/2',
     ]);
-    // The one that comes later in the list is named, whatever the dates are, and each that meets an earlier one.
+    // Every membership that overlaps one earlier in the list is reported, regardless of their dates' order.
     expect(wrongWith('/groups/1/members', members([b, c], [a, null], [null, a], [null, null]))).toEqual([
       '/groups/1/members/1',
       '/groups/1/members/3',

@@ -7,10 +7,10 @@ import { checkValues } from './values.ts';
 export type ParsedInput = { ok: true; input: QuorumInput } | { ok: false; violations: Violation[] };
 
 /**
- * Reads an input of the quorum contract from JSON text, or from a value that was parsed elsewhere (where
- * duplicate keys can no longer be seen). It is refused as a whole, with all violations, each with its JSON
- * pointer and what was expected and found. The input that comes back is the one that was received: no
- * default is filled in, so that its hash is the hash of what was sent.
+ * Parses and validates a quorum input, from JSON text or from an already parsed value (in which duplicate
+ * keys can no longer be detected). An invalid input is rejected with all violations, each with a JSON pointer
+ * and what was expected and found. A valid input is returned unchanged, without defaults, so that its hash is
+ * that of what was sent.
  */
 export const parseInput = (source: unknown): ParsedInput => {
   const violations: Violation[] = [];
@@ -24,6 +24,6 @@ export const parseInput = (source: unknown): ParsedInput => {
   if (!checkValues(value, violations)) return { ok: false, violations };
   checkShape(value, violations);
   checkReferences(value, violations);
-  // The shape was just checked member by member, so the received value is a QuorumInput as it stands.
+  // Every field has just been validated, so the cast to QuorumInput is safe.
   return violations.length === 0 ? { ok: true, input: value as QuorumInput } : { ok: false, violations };
 };

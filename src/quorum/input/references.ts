@@ -5,9 +5,9 @@ import { compareInstants, parseInstant } from './instant.ts';
 import { asList, asRecord, type Fields, type Refuse, show } from './values.ts';
 
 /**
- * Checks what one member of an input says of another: duplicate ids, groups and people that do not exist,
- * repeats, overlapping memberships, `excludesRequester` without a requester. Members of a wrong shape are
- * passed over: they have been reported, and the rest must still be.
+ * Checks an input's cross-references: duplicate ids, unknown groups and people, repeated entries, overlapping
+ * memberships, and `excludesRequester` without a requester. Malformed fields are skipped, since the shape
+ * check has reported them.
  */
 export const checkReferences = (value: unknown, violations: Violation[]): void => {
   const input = asRecord(value);
@@ -89,7 +89,7 @@ const checkAlternative = (value: unknown, pointer: string, references: Reference
   const pairs = asList(alternative.notTogether);
   for (let i = 0; i < pairs.length; i++) {
     const pair = asList(pairs[i]);
-    // There can be very many pairs: pointers are made only for those that have somebody unknown.
+    // There can be very many pairs, so pointers are built only for those with an unknown person.
     if (pair.length === 2 && isKnown(pair[0], references) && isKnown(pair[1], references)) continue;
     checkPeople(pair, `${pointer}/notTogether/${i}`, references);
   }
@@ -106,7 +106,7 @@ const checkMembers = (members: readonly unknown[], pointer: string, references: 
     if (typeof person !== 'string') return;
     if (!references.people.has(person)) checkPerson(person, `${pointer}/${index}/person`, references);
     const first = firstByPerson.get(person);
-    // Nearly everyone is in a group once, and then no dates are looked at.
+    // Dates are compared only from a person's second membership in a group, which is rare.
     if (!first) {
       firstByPerson.set(person, fields);
       return;
@@ -120,10 +120,13 @@ const checkMembers = (members: readonly unknown[], pointer: string, references: 
   });
 };
 
-/** `[from, to)`, open where there is no date. */
+/** The interval `[from, to)`. An undefined bound is open. */
 type Span = { from: Instant | undefined; to: Instant | undefined };
 
-/** Undefined for dates that cannot be read or whose order is wrong: those have been reported, and say nothing more. */
+/**
+ * Parses a membership's interval. Returns undefined for invalid or reversed dates, which the shape check has
+ * reported.
+ */
 const toSpan = ({ from, to }: Fields): Span | undefined => {
   const span = { from: readBound(from), to: readBound(to) };
   if (span.from === null || span.to === null) return undefined;
@@ -137,8 +140,8 @@ const readBound = (value: unknown): Instant | undefined | null => {
 };
 
 /**
- * Adds a span to those of earlier memberships, which lie apart and in order, and answers whether it overlaps none of
- * them. One that does is merged with those it meets: a later one must not overlap it either.
+ * Inserts a span into a sorted list of disjoint spans, and returns whether it overlaps none of them. An
+ * overlapping span is merged with those that it overlaps, so that later spans are checked against it too.
  */
 const addSpan = (spans: Span[], span: Span): boolean => {
   let low = 0;

@@ -4,7 +4,9 @@ import { formatPointer, valueAt } from '../../shared/json-pointer.ts';
 import { quorumInputSchema, type Violation, version1InputSchema } from '../contract.ts';
 import { asRecord, show } from './values.ts';
 
-/** Checks each member of the input on its own; what one part of it says of another is `checkReferences`. */
+/**
+ * Validates each field of the input against the schema. Cross-references are checked by `checkReferences`.
+ */
 export const checkShape = (value: unknown, violations: Violation[]): void => {
   const schema = asRecord(value)?.version === 2 ? quorumInputSchema : version1InputSchema;
   const issues = issuesOf(schema, value);
@@ -27,7 +29,10 @@ export const checkShape = (value: unknown, violations: Violation[]): void => {
   }
 };
 
-/** Undefined where there are hundreds of thousands, which the library can't hand on: they are arguments of one call there. */
+/**
+ * Returns the schema's issues, or undefined if there are hundreds of thousands: zod passes them as arguments
+ * of one call, which overflows the stack.
+ */
 const issuesOf = (schema: z.ZodType, value: unknown): z.core.$ZodIssue[] | undefined => {
   try {
     return schema.safeParse(value, { error: expectedBy }).error?.issues ?? [];
@@ -37,7 +42,10 @@ const issuesOf = (schema: z.ZodType, value: unknown): z.core.$ZodIssue[] | undef
   }
 };
 
-/** What real clauses say and no version can is refused with the reason. */
+/**
+ * Returns the message for an unknown key, with a specific reason for features that real clauses use but no
+ * contract version supports.
+ */
 const unknownKey = (path: readonly PropertyKey[], key: string): string => {
   if (key === 'currency')
     return 'expected amounts in cents of BRL only, found a currency: convert the amount first';

@@ -4,9 +4,9 @@ import type { Violation } from '../contract.ts';
 import { isDocumentNumber } from './document-number.ts';
 
 /**
- * Checks every value at any depth, `context` included, since all of it is hashed: strings and keys are
- * well-formed Unicode, numbers are exact (no integer beyond 2^53 − 1, no infinity), nothing but JSON.
- * Answers false when the value is nested too deep to look at any further.
+ * Checks every value at any depth, including `context`, since all of it is hashed: strings and keys must be
+ * well-formed Unicode, numbers exact (no integer beyond 2^53 − 1, no infinity), and all values JSON. Returns
+ * false if the value is nested too deeply to check further.
  */
 export const checkValues = (value: unknown, violations: Violation[]): boolean => {
   const path: (string | number)[] = [];
@@ -46,20 +46,20 @@ export const checkValues = (value: unknown, violations: Violation[]): boolean =>
   return walk(value);
 };
 
-/** What a record of a received value may hold. */
+/** The fields of an unvalidated input object. */
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** The value as a record, or undefined when it is none. */
+/** Returns the value as a record, or undefined if it is not an object or is an array. */
 export const asRecord = (value: unknown): Fields | undefined =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : undefined;
 
-/** The value as a list; anything else is an empty one, which the shape check has already reported. */
+/** Returns the value if it is an array, otherwise an empty one; the shape check reports the wrong type. */
 export const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 /** Reports a violation: where, what was expected there, and what was found. */
 export type Refuse = (pointer: string, expected: string, found: string) => void;
 
-/** What was found, short enough for a message; never a document number, since messages are logged. */
+/** Formats a value briefly for an error message. Never prints a CPF or CNPJ, since messages are logged. */
 export const show = (value: unknown): string => {
   if (value === undefined) return 'nothing';
   if (Array.isArray(value)) return `an array of ${value.length}`;

@@ -5,10 +5,16 @@ import { namesIn } from '../explain/named-ids.ts';
 import { english } from '../explain/wording-en.ts';
 import type { Finding, LintSubject } from './finding.ts';
 
-/** A channel and a product of their own, or one that stands for all that no rule and no reservation names. */
+/**
+ * A channel and product to test: either named ones, or a placeholder for all that no rule or reservation
+ * names.
+ */
 export type ActScope = { channel: string; product: string | undefined; name: string };
 
-/** Acts that the rules of a power cannot tell apart: an amount in `[minCents, maxCents)`, or no value at all. */
+/**
+ * A class of acts that the rules of a power treat identically: those with an amount in `[minCents,
+ * maxCents)`, or those without an amount.
+ */
 export type ActClass = ActScope & {
   power: string;
   range: { minCents: number; maxCents: number | null } | null;
@@ -23,7 +29,7 @@ export const actOf = ({ power, channel, product, range }: Omit<ActClass, 'name'>
   ...(product === undefined ? {} : { product }),
 });
 
-/** A key that no rule and no reservation names: stands for all the others. */
+/** Returns a name that is not in `names`, to represent all other channels or products. */
 const otherThan = (names: readonly string[]): string => {
   let name = 'other';
   while (names.includes(name)) name = `${name}_`;
@@ -32,11 +38,14 @@ const otherThan = (names: readonly string[]): string => {
 
 const distinct = (names: readonly string[]): string[] => [...new Set(names)].sort();
 
-/** Those of everyone, and of every instrument. */
+/** Returns the reservations of every person and every membership. */
 const reservationsOf = ({ people, groups }: LintSubject): Reservation[][] =>
   [...people, ...groups.flatMap(({ members }) => members)].map(({ reservations = [] }) => reservations);
 
-/** The channels and products that rules and reservations distinguish, one more of each, and acts without a product. */
+/**
+ * Returns the channel and product combinations that rules and reservations distinguish, plus one placeholder
+ * for any other of each, and acts without a product.
+ */
 export const scopesOf = (subject: LintSubject, rules: readonly Rule[]): ActScope[] => {
   const reservations = reservationsOf(subject).flat();
   const scoped = [...rules, ...reservations];
@@ -63,7 +72,10 @@ export const scopesOf = (subject: LintSubject, rules: readonly Rule[]): ActScope
 export const powersOf = ({ rules }: LintSubject): string[] =>
   distinct(rules.flatMap(({ power, exceptPowers = [] }) => [power, ...exceptPowers]));
 
-/** Where the answer may change with the amount: the ends of bands, and the first cent above a limit. */
+/**
+ * Returns the amounts at which a decision may change: the bounds of bands, and the first cent above each
+ * limit.
+ */
 const cutsOf = (subject: LintSubject, rules: readonly Rule[]): number[] => {
   const limits = reservationsOf(subject)
     .flat()
@@ -77,7 +89,9 @@ const cutsOf = (subject: LintSubject, rules: readonly Rule[]): number[] => {
     .sort((a, b) => a - b);
 };
 
-/** The classes of acts of a power; those without a value only where a rule without a band could cover them. */
+/**
+ * Yields the classes of acts of a power. Acts without an amount are included only if some rule has no band.
+ */
 export function* actClassesOf(subject: LintSubject, power: string): Generator<ActClass> {
   const rules = subject.rules.filter((rule) => isForPower(rule, power));
   const cuts = cutsOf(subject, rules);
@@ -90,8 +104,8 @@ export function* actClassesOf(subject: LintSubject, power: string): Generator<Ac
 }
 
 /**
- * One class for each set of rules and reservations that an act can meet. Channels, products and amounts
- * multiply, so at most `most` classes are looked at; `isWhole` says whether those were all.
+ * Returns one class of acts for each distinct set of matching rules and reservations. Channels, products and
+ * amounts multiply, so at most `maxClasses` classes are examined; `isWhole` says whether that covered all.
  */
 export const distinctClasses = (
   subject: LintSubject,
@@ -110,7 +124,10 @@ export const distinctClasses = (
   return { classes: [...bySignature.values()], isWhole: true };
 };
 
-/** What a class means for the rules: equal signatures are decided alike at every instant. */
+/**
+ * Returns a key for the rules and reservations that match an act. Acts with equal keys get the same decision
+ * at every instant.
+ */
 const signatureOf = (subject: LintSubject, act: Act): string => {
   const { rules } = subject;
   const about = rules.flatMap((rule, index) => (isAbout(rule, act) ? [index] : []));
@@ -125,9 +142,12 @@ const signatureOf = (subject: LintSubject, act: Act): string => {
   return JSON.stringify([about, held]);
 };
 
-/** Rules about an act, and of groups and people only those that they name: nothing else can change its decision. */
+/**
+ * Narrows a subject to the rules that match an act and the groups and people that they name. Nothing else can
+ * affect its decision.
+ */
 export const narrowedTo = (subject: LintSubject, act: Act): LintSubject => {
-  // Grants and companies of version 2 may depend on any group and rule.
+  // In version 2, delegations and companies may depend on any group or rule.
   if (subject.version === 2) return subject;
   const { at, groups, rules, people } = subject;
   const about = rules.filter((rule) => isAbout(rule, act));
@@ -142,13 +162,13 @@ export const narrowedTo = (subject: LintSubject, act: Act): LintSubject => {
 
 /** Decides acts for one part of the lint, within a budget of work. */
 export type Probe = {
-  /** The decision, or undefined when it would cost more than is left. */
+  /** Returns the decision, or undefined if it would exceed the remaining budget. */
   decide: (subject: LintSubject, act: Act, limit?: number) => Decision | undefined;
   isSpent: () => boolean;
 };
 
-// The engine takes microseconds up to twelve people and about a millisecond for each person and alternative
-// beyond, so these units keep a part of the lint within about half a minute on the worst of rules.
+// The engine takes microseconds for up to twelve people, and about a millisecond per person and alternative
+// above that. With these cost units, each lint check takes at most about half a minute.
 const smallCase = 12;
 const costOf = ({ people, rules }: LintSubject): number =>
   people.length <= smallCase
@@ -156,8 +176,8 @@ const costOf = ({ people, rules }: LintSubject): number =>
     : people.length * rules.reduce((sum, { alternatives = [] }) => sum + alternatives.length, 1);
 
 /**
- * A probe without regard to access to the channel. The budget counts people and alternatives, never time: the
- * same rules get the same findings on any machine.
+ * Creates a probe that ignores channel access. The budget counts people and alternatives rather than time, so
+ * the same rules get the same findings on any machine.
  */
 export const newProbe = (budget = 20_000): Probe => {
   let left = budget;
@@ -176,7 +196,7 @@ export const newProbe = (budget = 20_000): Probe => {
   };
 };
 
-/** That a part of the lint ran out of its budget: what it did not find may still be there. */
+/** Builds the warning that a lint check ran out of budget and may have missed problems. */
 export const notFullyChecked = (what: string): Finding => ({
   severity: 'warning',
   code: 'not_fully_checked',

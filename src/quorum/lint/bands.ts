@@ -11,8 +11,8 @@ const scopeList = (scopes: readonly string[]): string => {
 };
 
 /**
- * Gaps and overlaps between the value bands of the permitting rules that are valid now, for each power,
- * channel and product apart. What is found for several channels or products is reported once.
+ * Finds gaps and overlaps between the value bands of the currently valid permitting rules, separately for
+ * each power, channel and product. A finding shared by several channels or products is reported once.
  */
 export const bandFindings = (subject: LintSubject): Finding[] => {
   const found = new Map<string, { scopes: string[]; make: (scopes: string) => Finding }>();
@@ -100,7 +100,7 @@ const overlapsOf = (bands: readonly Band[]): Keyed[] =>
       const from = Math.max(a.min, b.min);
       const to = Math.min(a.max, b.max);
       const comparable = a.rule.coverage === 'complete' && b.rule.coverage === 'complete';
-      // Two rules without any band are alternatives by intent: there is no band to have mistaken.
+      // Two rules without any band are intentional alternatives, not a mistaken band.
       if (from >= to || !comparable || (a.rule.band === undefined && b.rule.band === undefined)) return [];
       const [first, second] = a.index < b.index ? [a, b] : [b, a];
       const range = describeRange({ minCents: from, maxCents: Number.isFinite(to) ? to : null });

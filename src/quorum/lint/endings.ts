@@ -20,15 +20,15 @@ import type { Finding, LintSubject } from './finding.ts';
 
 type Side = 'from' | 'to';
 
-/** Something of the document that begins or ends. */
+/** A membership, rule or reservation that has a start or end date. */
 type Dated = {
   kind: 'rules' | 'groups' | 'people';
-  /** Of the rule, the group or the person that it belongs to. */
+  /** Id of the rule, group or person that it belongs to. */
   id: string;
-  /** "the membership of p1 in group A" */
+  /** Description for messages, such as "the membership of p1 in group A". */
   what: string;
   code: 'membership_ends' | 'rule_ends' | 'reservation_ends';
-  /** The same rules as if this date were not there. */
+  /** Returns the subject as if this start or end did not happen. */
   without: (side: Side) => LintSubject;
 };
 
@@ -36,7 +36,7 @@ type Edge = Dated & { side: Side; instant: string; pointer: string };
 
 type Loss = { actClass: ActClass; after: Decision };
 
-/** Most acts looked at. */
+/** Maximum number of classes of acts to examine. */
 const maxClasses = 20_000;
 
 /** A class of acts, what its decision depends on, and the last decision known. */
@@ -64,8 +64,9 @@ const watch = (subject: LintSubject, actClass: ActClass): Watched => {
 };
 
 /**
- * What ends within `days`, and what that changes: each act is decided just before and at the date. Beginnings
- * are looked at as well, and reported only where they cost a quorum (a new prohibition, a larger majority).
+ * Finds what ends within `days` and its effect, by deciding each act just before and at each date. Start
+ * dates are checked too, but reported only if they cause a loss of quorum (a new prohibition, a larger
+ * majority).
  */
 export const endingFindings = (subject: LintSubject, days: number): Finding[] => {
   const moments = momentsOf(subject, days);
@@ -90,7 +91,7 @@ const momentFindings = (
     const near = edges.filter(({ kind, id }) => one[kind].has(id));
     const [first] = near;
     if (!first) continue;
-    // Nothing that concerns the act changed between the last moment that did and this one.
+    // The previous decision can be reused, since nothing that affects this act changed in between.
     const before = one.last ?? probe.decide(subject, one.act);
     const after = probe.decide({ ...subject, at: first.instant }, one.act);
     one.last = after;
@@ -99,12 +100,12 @@ const momentFindings = (
   }
   return [...blamed].flatMap(([edge, lost]): Finding[] => {
     if (lost.length > 0) return [quorumEnds(edge, lost)];
-    // Of an ending that was not tried on every act nobody can say that it costs nothing.
+    // If the budget ran out, the ending was not checked against every act and cannot be reported as harmless.
     return edge.side === 'from' || probe.isSpent() ? [] : [endsQuietly(edge)];
   });
 };
 
-/** The dates after now and within the horizon, those of one instant together. */
+/** Returns the start and end dates after now and within the horizon, grouped by instant. */
 const momentsOf = (subject: LintSubject, days: number): Edge[][] => {
   const horizon = daysAfter(subject.at, days);
   const edges = edgesOf(subject)
@@ -162,7 +163,7 @@ const edgesOf = (subject: LintSubject): Edge[] => {
   ];
 };
 
-/** What has no end goes on; what has not begun is not there. */
+/** Cancels one date of a list entry: an end is removed, and an entry that would start is dropped. */
 const withoutDate = <T extends Validity>(list: readonly T[], index: number, side: Side): T[] =>
   list.flatMap((one, position) => {
     if (position !== index) return [one];
@@ -175,7 +176,10 @@ const edgesAt = (dates: Validity, pointer: string, dated: Dated): Edge[] =>
     return instant == null ? [] : [{ ...dated, side, instant, pointer: `${pointer}/${side}` }];
   });
 
-/** The dates without which the act would still have quorum at that instant; all of them when only together. */
+/**
+ * Returns the dates that each cause the act's loss of quorum at that instant, or all of them if they do so
+ * only in combination.
+ */
 const causesOf = ({ act }: Watched, edges: readonly Edge[], probe: Probe): readonly Edge[] => {
   if (edges.length === 1) return edges;
   const causes = edges.filter(

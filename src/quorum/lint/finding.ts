@@ -23,7 +23,10 @@ export type LintCode =
   | 'reservation_ends'
   | 'not_fully_checked';
 
-/** `error`: someone gets a wrong answer, now or within the days asked for. `warning`: probably not meant. `info`: good to know. */
+/**
+ * `error`: a wrong decision results, now or within the horizon. `warning`: probably unintended. `info`:
+ * informational only.
+ */
 export type Severity = 'error' | 'warning' | 'info';
 
 export type Finding = {

@@ -10,17 +10,17 @@ import { redundancyFindings, satisfactionFindings } from './satisfaction.ts';
 import { structureFindings } from './structure.ts';
 
 export type LintOptions = {
-  /** How far ahead endings are looked for, in days of 24 hours. */
+  /** How far ahead to check for expiries, in 24-hour days. */
   days: number;
 };
 
 const rank: Record<Severity, number> = { error: 0, warning: 1, info: 2 };
 
 /**
- * Looks for what is wrong, or will be, in the rules of a party. Whatever can be decided is decided by the
- * engine itself (who can satisfy a rule, whether an alternative adds anything, what an ending changes), over
- * sample acts of every value band, channel and product that the rules distinguish; access to the channel is
- * left out. Pure; errors come first, then by pointer in the order of the document.
+ * Finds current and upcoming problems in a party's rules. Wherever possible, the checks use the engine itself
+ * (whether a rule is satisfiable, whether an alternative is redundant, what an expiry changes), on sample
+ * acts for every band, channel and product that the rules distinguish. Channel access is ignored. Pure.
+ * Findings are sorted by severity, then by pointer.
  */
 export const lintRules = (subject: LintSubject, { days }: LintOptions): Finding[] =>
   [
@@ -31,15 +31,15 @@ export const lintRules = (subject: LintSubject, { days }: LintOptions): Finding[
     ...endingFindings(subject, days),
   ].sort((a, b) => rank[a.severity] - rank[b.severity] || byPointer(a.pointer, b.pointer));
 
-/** Document order where it matters: indexes compare as numbers. */
+/** Compares JSON pointers, with array indexes in numeric order. */
 const byPointer = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
 
 export type ParsedLintSubject = { ok: true; subject: LintSubject } | { ok: false; violations: Violation[] };
 
 /**
- * Reads `{ groups, rules, people?, at? }`, or a whole quorum input, with the engine's own parser: pointers and
- * messages are those that a decision over the same rules would give.
- * @param at replaces the document's own instant; `now` stands in where neither is given.
+ * Parses `{ groups, rules, people?, at? }`, or a whole quorum input, with the engine's parser, so that
+ * violations match those of a decision.
+ * @param at overrides the document's instant; `now` is used if neither is given.
  */
 export const parseLintSubject = (
   text: string,
@@ -55,10 +55,10 @@ export const parseLintSubject = (
     };
   const parsed = parseInput({
     act: { power: 'lint', amountCents: null, channel: 'lint' },
-    // A rule that excludes the requester is refused where nobody asked; here nobody has to.
+    // A placeholder, because `excludesRequester` is rejected in an input without a requester.
     requester: 'lint',
     requiresChannelAccess: false,
-    // Rules may be checked before anyone's facts are known: everyone named is then free to sign.
+    // Rules may be linted before any data on people exists; everyone named is then assumed to be eligible.
     people: namesIn(given, ['person', 'mandatory', 'notTogether']).map((id) => ({ id })),
     ...given,
     at: at ?? given.at ?? now,

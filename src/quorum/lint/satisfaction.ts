@@ -6,10 +6,13 @@ import { firstValid } from './structure.ts';
 
 type Place = { rule: Rule; index: number; at: string };
 
-/** Permitting rules that were read and have not ended, each with the first instant at which it is valid. */
+/**
+ * Returns the party's complete permitting rules that have not ended, each with the first instant at which it
+ * is valid.
+ */
 const livePlaces = ({ rules, at }: LintSubject): Place[] =>
   rules.flatMap((rule, index) => {
-    // How a company signs shows in the rules that name it.
+    // A representing company's rules are checked only through the rules that name the company.
     const isRead = rule.effect !== 'forbid' && rule.coverage !== 'unknown' && rule.for === undefined;
     const valid = isRead ? firstValid(rule, at) : undefined;
     return valid === undefined ? [] : [{ rule, index, at: valid }];
@@ -24,7 +27,7 @@ const sampleAct = ({ power, channels, products, band }: Rule): Act => ({
   ...(products?.[0] === undefined ? {} : { product: products[0] }),
 });
 
-/** One alternative alone, at an act and an instant at which its rule applies. */
+/** Builds a subject with only one of the party's alternatives, at an instant at which its rule is valid. */
 const alone = (
   subject: LintSubject,
   { rule, at }: Place,
@@ -41,8 +44,8 @@ const alone = (
 });
 
 /**
- * Rules that nobody can satisfy: by their own terms, with everyone free to sign; or with the reservations as
- * they are, for any amount of the band.
+ * Finds rules that nobody can satisfy: either even with everyone eligible, or with the current reservations
+ * for any amount in the band.
  */
 export const satisfactionFindings = (subject: LintSubject): Finding[] => {
   const probe = newProbe();
@@ -64,7 +67,7 @@ const placeFindings = (subject: LintSubject, place: Place, probe: Probe): Findin
   return isWithinReach(subject, place, probe) ? findings : [...findings, nobodyEligible(rule, index)];
 };
 
-/** Why an alternative fails with everyone free to sign; undefined when it does not. */
+/** Returns why an alternative fails even with everyone eligible, or undefined if it does not fail. */
 const causesOf = (
   subject: LintSubject,
   place: Place,
@@ -114,7 +117,9 @@ const nobodyEligible = (rule: Rule, index: number): Finding => ({
     'lift or narrow the reservations (`lastro quorum explain` shows the shortest remedy), or add people',
 });
 
-/** Some act that the rule covers could be signed now; true as well where there are too many acts to look at. */
+/**
+ * Whether some act that the rule covers could be signed now. Also true if there are too many acts to examine.
+ */
 const isWithinReach = (subject: LintSubject, { rule, at }: Place, probe: Probe): boolean => {
   const isolated = { ...subject, at, rules: [rule, ...subject.rules.filter((one) => one.for !== undefined)] };
   const { classes, isWhole } = distinctClasses(isolated, [rule.power], maxClasses);
@@ -131,8 +136,8 @@ const maxClasses = 2_000;
 type Candidate = { place: Place; alternative: Alternative; position: number };
 
 /**
- * Alternatives that another makes redundant: every set of people that satisfies one contains a set that
- * satisfies the other, wherever the first applies. Judged by the members that groups have now.
+ * Finds redundant alternatives, given the current group members. One is redundant if, wherever it applies,
+ * every set of people that satisfies it contains a set that satisfies another.
  */
 export const redundancyFindings = (subject: LintSubject): Finding[] => {
   const candidates = livePlaces(subject).flatMap((place) =>
@@ -147,7 +152,7 @@ export const redundancyFindings = (subject: LintSubject): Finding[] => {
         other !== one &&
         covers(other, one) &&
         suffices(subject, other, coalitions, probe) &&
-        // Of two that say the same, the earlier one stays.
+        // Of two equivalent alternatives, only the later one is reported.
         (otherOrder < order || !isCoveredBy(subject, other, one, probe)),
     );
     return cover ? [redundant(one, cover)] : [];
@@ -184,7 +189,7 @@ const isBandInside = (inner: Rule['band'], outer: Rule['band']): boolean => {
   );
 };
 
-/** Whether `outer` is on offer wherever `inner` is, to whoever asks. */
+/** Whether `outer` applies to every act, instant and requester that `inner` applies to. */
 const covers = (outer: Candidate, inner: Candidate): boolean => {
   const wide = outer.place.rule;
   const narrow = inner.place.rule;
@@ -198,7 +203,10 @@ const covers = (outer: Candidate, inner: Candidate): boolean => {
   );
 };
 
-/** Whether each coalition has what an alternative asks for. Everyone else stays registered, and may not sign. */
+/**
+ * Whether each coalition satisfies an alternative. Other people are suspended rather than removed, so that
+ * they still count as members.
+ */
 const suffices = (
   subject: LintSubject,
   { place, alternative }: Candidate,

@@ -2,7 +2,7 @@ import type { Alternative, Group, Requirement, Rule } from '../contract.ts';
 import { compareTexts, isInside } from '../engine/rule-scope.ts';
 import type { Finding, LintCode, LintSubject, Severity } from './finding.ts';
 
-/** People of a group at an instant, each once. */
+/** Returns the distinct members of a group at an instant, including those with an extended term. */
 const membersAt = (group: Group | undefined, at: string): Set<string> =>
   new Set(
     (group?.members ?? [])
@@ -21,7 +21,10 @@ export const firstValid = (
 
 type Add = (...finding: [Severity, LintCode, pointer: string, message: string, remedy: string]) => void;
 
-/** What can be seen without deciding anything: unread texts, rules that ended, sizes of groups, people in none. */
+/**
+ * Finds problems that need no decision: unread rules, expired rules, groups that are too small, and people in
+ * no group.
+ */
 export const structureFindings = (subject: LintSubject): Finding[] => {
   const findings: Finding[] = [];
   const add: Add = (severity, code, pointer, message, remedy) => {

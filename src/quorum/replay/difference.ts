@@ -1,12 +1,12 @@
 import { jsonPointer } from '../../shared/json-pointer.ts';
 import { asRecord } from '../input/values.ts';
 
-/** A place where two JSON values differ. A side that has nothing there lacks its member. */
+/** A location at which two JSON values differ. A side is omitted if it has no value there. */
 export type Difference = { pointer: string; certificate?: unknown; decided?: unknown };
 
 /**
- * Every place where two JSON values differ, each at its deepest: objects by member, arrays by index, in the
- * order of the certificate and then of what only the other has.
+ * Returns the deepest locations at which two JSON values differ, comparing objects by key and arrays by
+ * index. The certificate's keys come first, then those that only the other value has.
  */
 export const differencesOf = (certificate: unknown, decided: unknown, pointer = ''): Difference[] => {
   if (Array.isArray(certificate) && Array.isArray(decided)) {

@@ -3,7 +3,7 @@ import { Piscina } from 'piscina';
 import { type Change, caseReplayer, type ReplayResult } from './replay.ts';
 
 export type ReplayOptions = {
-  /** 1 decides in this thread. */
+  /** Number of worker threads. With 1, cases are decided in the calling thread. */
   threads?: number;
   signal?: AbortSignal;
 };
@@ -11,8 +11,8 @@ export type ReplayOptions = {
 const batchSize = 256;
 
 /**
- * Decides stored inputs, as JSON text or parsed, again under changed rules, in order, one result an input. Memory does not grow with the
- * number of cases: at most a few batches for each thread are read ahead of the results that were taken.
+ * Decides stored inputs (JSON text or parsed) again under changed rules, and yields one result per input, in
+ * order. Memory use is bounded: at most a few batches per thread are read ahead of the consumer.
  */
 export async function* replay(
   inputs: AsyncIterable<unknown> | Iterable<unknown>,
@@ -24,7 +24,7 @@ export async function* replay(
   for await (const batch of batchesOf(inputs, batchSize)) {
     signal?.throwIfAborted();
     const started = deciders.run(batch);
-    // A failure is met when its turn comes; until then it must not count as unhandled.
+    // A rejection is thrown when this batch is awaited; until then it must not count as unhandled.
     started.catch(() => {});
     running.push(started);
     if (running.length >= 2 * threads) yield* (await running.shift()) ?? [];
@@ -35,7 +35,7 @@ export async function* replay(
   }
 }
 
-/** Inputs with the number of the first one, counted from 1. */
+/** A batch of inputs, with the 1-based index of its first one. */
 export type ReplayBatch = { first: number; inputs: unknown[] };
 
 async function* batchesOf(
@@ -52,14 +52,15 @@ async function* batchesOf(
   if (batch.inputs.length > 0) yield batch;
 }
 
-/** What decides: this thread, or others. */
+/** Runs batches, either in the calling thread or in worker threads. */
 type Deciders = { run: (batch: ReplayBatch) => Promise<ReplayResult[]> } & AsyncDisposable;
 
 const openInline = (change: Change): Deciders => {
   const replayOne = caseReplayer(change);
   return {
     run: async ({ first, inputs }) => {
-      // A turn for timers and signals between batches: deciding never waits for anything by itself.
+      // Yields to the event loop between batches, so that timers and signals are handled; deciding is
+      // synchronous.
       await setImmediate();
       return inputs.map((one, offset) => replayOne(first + offset, one));
     },

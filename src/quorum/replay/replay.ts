@@ -7,14 +7,14 @@ import { type ParsedInput, parseInput } from '../input/parse.ts';
 import { checkReferences } from '../input/references.ts';
 
 /**
- * What is changed in every case: its rules, all of them, and its groups, all of them, where they are given. The version
- * is that of the rules' text: a case of version 1 is decided by version 2 under rules of version 2.
+ * The change to apply to every case: it replaces all rules and, if given, all groups. `version` is that of
+ * the new rules; with 2, version 1 cases are decided as version 2.
  */
 export type Change = { version?: 2; rules: Rule[]; groups?: Group[] };
 
 /**
- * Which combinations of people can sign the act that could not before, and which no longer can. Not `isWhole` where
- * there are more than were compared.
+ * The combinations of people that gained or lost the power to sign an act. `isWhole` is false if there were
+ * too many to compare them all.
  */
 export type Combinations = {
   act: QuorumInput['act'];
@@ -24,8 +24,8 @@ export type Combinations = {
 };
 
 /**
- * `context` is the input's own, so that a reader can find the order or the party again. The effect is `combinations`
- * where the verdict is the same, and other people can bring it about.
+ * The result of replaying one case. `context` is copied from the input, to identify the order or party. The
+ * effect is `combinations` if the verdict is unchanged but different people can sign.
  */
 export type ReplayResult =
   | {
@@ -43,7 +43,7 @@ export type ReplaySummary = {
   cases: number;
   gained: number;
   lost: number;
-  /** Verdicts that stay, by other combinations. */
+  /** Number of cases with the same verdict but different combinations. */
   combinations: number;
   errors: number;
   /** Counts by "before → after", unchanged ones included. */
@@ -53,8 +53,8 @@ export type ReplaySummary = {
 export type ParsedChange = { ok: true; change: Change } | { ok: false; violations: Violation[] };
 
 /**
- * Reads `{ "version"?: 2, "rules": [...], "groups"?: [...] }` with the engine's own parser, before any case is touched. Whether
- * the groups that rules name exist is only known here when the change brings groups.
+ * Parses `{ "version"?: 2, "rules": [...], "groups"?: [...] }` with the engine's parser, before any case is
+ * replayed. References to groups can be checked here only if the change includes groups.
  */
 export const parseChange = (text: string): ParsedChange => {
   const read = readJsonText(text);
@@ -96,15 +96,15 @@ export const parseChange = (text: string): ParsedChange => {
 };
 
 /**
- * Nothing is known of a person whom the case did not ask about. As uncertain, the verdict says "undetermined"
- * where it depends on that person; as eligible or blocked it would invent a yes or a no.
+ * Creates a person who is not in the stored case. They are marked uncertain, so a verdict that depends on
+ * them is "undetermined"; treating them as eligible or blocked would invent a result.
  */
 const strangerIn = (id: string): Person => ({
   id,
   reservations: [{ kind: 'other', text: 'the stored case has no facts about this person' }],
 });
 
-/** The case under the change, or why the change does not fit it. */
+/** Applies the change to a case. Returns violations if the two are incompatible. */
 const changedInput = (
   input: QuorumInput,
   { version, rules, groups }: Change,
@@ -118,7 +118,7 @@ const changedInput = (
     ...stored,
     ...(version && {
       version,
-      // What no document was asked for is not on record.
+      // Facts that the stored case does not have are not on record.
       facts: [
         ...(input.facts ?? []),
         ...namesIn(rules, ['needs', 'unless'])
@@ -131,7 +131,7 @@ const changedInput = (
     people: [...input.people, ...strangers],
   };
   if (strangers.length > 0 || version !== input.version) return parseInput(changed);
-  // Case and change were each read in full; what can still be wrong is what one says of the other.
+  // The case and the change were each validated, so only the references between them can be wrong.
   const violations: Violation[] = [];
   checkReferences(changed, violations);
   return violations.length > 0 ? { ok: false, violations } : { ok: true, input: changed };
@@ -143,9 +143,12 @@ const effectOf = (before: Verdict, after: Verdict): 'gained' | 'lost' | 'other' 
   return before === 'quorum' ? 'lost' : 'other';
 };
 
-/** Decides cases again under a change. Holds what the change needs, so that each case costs only its own. */
+/**
+ * Returns a function that replays one case under a change. Data derived from the change is computed only
+ * once.
+ */
 export const caseReplayer = (change: Change): ((index: number, input: unknown) => ReplayResult) => {
-  // They must be among the people of a case for its rules to be decided.
+  // The people that the change names, who must be added to any case that lacks them.
   const named = namesIn(change, ['person', 'mandatory', 'notTogether']);
   return (index, input) => {
     const stored = parseInput(input);
@@ -172,16 +175,22 @@ export const caseReplayer = (change: Change): ((index: number, input: unknown) =
   };
 };
 
-/** Most combinations that the contract lists. */
+/** The contract's maximum number of listed combinations. */
 const MOST_COMBINATIONS = 1_000;
 
-/** Verdict and combinations; hashing the input and all else that a decision says would be most of the work. */
+/**
+ * Computes only the verdict and combinations, since the input hash and the other fields would be most of the
+ * work.
+ */
 const summaryOf = ({ signed: _, ...input }: QuorumInput): Summary => {
   const asked = { ...input, limit: MOST_COMBINATIONS };
   return input.version === 2 ? decideUnhashed(asked) : summarize(prepare(asked));
 };
 
-/** The sets that hold none of the others: who signs alone now could do so with somebody else before. */
+/**
+ * Returns the sets that contain none of `others`. A superset of another combination could already sign, so it
+ * is not a gain or loss.
+ */
 const thatDoNotSuffice = (sets: readonly string[][], others: readonly string[][]): string[][] => {
   const known = new Set(others.map((set) => JSON.stringify(set)));
   return sets.filter(
@@ -191,7 +200,10 @@ const thatDoNotSuffice = (sets: readonly string[][], others: readonly string[][]
   );
 };
 
-/** Combinations count only where the verdict lets them sign; undefined where they are the same. */
+/**
+ * Returns the gained and lost combinations, or undefined if there are none. Combinations count only if the
+ * verdict is `quorum`.
+ */
 const compare = (act: QuorumInput['act'], before: Summary, after: Summary): Combinations | undefined => {
   const [then, now] = [before, after].map(({ verdict, coalitions }) =>
     verdict === 'quorum' ? coalitions : { total: 0, totalExact: true, minimal: [] },
@@ -205,8 +217,8 @@ const compare = (act: QuorumInput['act'], before: Summary, after: Summary): Comb
 };
 
 /**
- * Compares two whole cases of one act, which may also differ in their people. Undefined if the same combinations can
- * sign; `before` and `after` are all that can.
+ * Compares two complete cases of one act, which may also differ in their people. Returns undefined if the
+ * same combinations can sign. The result's `before` and `after` list all combinations of each case.
  */
 export const replayCase = (
   before: QuorumInput,

@@ -1,11 +1,11 @@
 import type { Alternative, Membership, Requirement, Rule } from '../contract.ts';
 
-/** What a template asks for: ids of people, an amount in cents of BRL, a number of people, or keys of powers. */
+/** A template parameter: person ids, an amount in cents of BRL, a number of people, or power keys. */
 export type Parameter = {
   readonly kind: 'people' | 'cents' | 'count' | 'powers';
-  /** In Portuguese, as the portal shows it. */
+  /** Portuguese label, as shown in the portal. */
   readonly label: string;
-  /** What stands in while nothing is given, so that a template shows at once who could sign. */
+  /** Default value, so that a template can show who could sign before anything is entered. */
   readonly example: string[] | number;
 };
 
@@ -20,13 +20,13 @@ type NewRule = Omit<Rule, 'power'>;
 export type Template = {
   /** The clause in Portuguese, as by-laws and powers of attorney write it. */
   readonly clause: string;
-  /** Each list of people is a group, too. */
+  /** Parameters by name. Each list of people also becomes a group. */
   readonly parameters: Readonly<Record<string, Parameter>>;
-  /** Members of groups that are more than the people given, by the name of the group. */
+  /** Returns the memberships, by group name, for groups that need more than the plain list of people. */
   readonly members?: (given: TemplateArguments) => Readonly<Record<string, Membership[]>>;
   /** The group whose people are companies. */
   readonly companies?: string;
-  /** What documents must show, by id; none is on record yet. */
+  /** Descriptions of the facts that documents must establish, by id. None is on record initially. */
   readonly facts?: Readonly<Record<string, string>>;
   readonly rules: (given: TemplateArguments) => NewRule[];
 };
@@ -40,7 +40,7 @@ const directors = { diretores: people('Diretores', 'ana', 'bia', 'caio') };
 const attorneys = { procuradores: people('Procuradores', 'duda', 'enzo') };
 const president = { presidente: people('Diretor-Presidente', 'pres') };
 
-/** So many people of each group, and facts that must be on record. */
+/** Builds an alternative from a minimum per group and the facts that must be on record. */
 const alternative = (
   id: string,
   mins: Record<string, Requirement['min']>,
@@ -59,13 +59,16 @@ const rule = (alternatives: Alternative[], more: Partial<Rule> = {}): NewRule =>
   ...more,
 });
 
-/** "Up to" an amount includes it; bands end before their maximum. */
+/**
+ * Builds a rule for amounts up to and including `amount`. A band's maximum is exclusive, so one cent is
+ * added.
+ */
 const upTo = (amount: number, ...alternatives: Alternative[]): NewRule =>
   rule(alternatives, { id: 'ate-o-limite', band: { maxCents: amount + 1 } });
 const above = (amount: number, ...alternatives: Alternative[]): NewRule =>
   rule(alternatives, { id: 'acima-do-limite', band: { minCents: amount + 1 } });
 
-/** The twenty usual clauses of by-laws, articles of association and powers of attorney, by name. */
+/** Twenty common clauses of by-laws, articles of association and powers of attorney, by name. */
 export const templates: Readonly<Record<string, Template>> = {
   'titular-assina': {
     clause: 'Empresário individual: o titular assina.',
@@ -202,7 +205,7 @@ export const templates: Readonly<Record<string, Template>> = {
     members: ({ people: of }) => ({
       socios: of('socios').map((one) => {
         const [, person = one, weight] = /^(.+):(\d+)$/s.exec(one) ?? [];
-        // Without a weight it is no number, which the engine's reader refuses.
+        // A missing weight becomes NaN, which the input parser rejects.
         return { person, weight: Number(weight) };
       }),
     }),

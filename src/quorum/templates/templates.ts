@@ -8,10 +8,10 @@ import { parseInput } from '../input/parse.ts';
 import { type Act, actOf, distinctClasses, powersOf } from '../lint/acts.ts';
 import { type Parameter, type Template, type TemplateArguments, templates } from './catalogue.ts';
 
-/** A usual clause that rules can be made from, as the API and the portal offer it. */
+/** A clause template, as listed by the API and the portal. */
 type TemplateSummary = z.output<typeof templatesSchema>['items'][number];
 
-/** Acts that the rules do not tell apart, and who could sign them. */
+/** A class of acts that the rules treat identically, and who could sign them. */
 export type Signers = z.output<typeof generatedRulesSchema>['signers'][number];
 
 type Made = Pick<QuorumInput, 'facts' | 'groups' | 'rules' | 'people'>;
@@ -34,8 +34,9 @@ export const listTemplates = (): TemplateSummary[] =>
   }));
 
 /**
- * Rules of version 2 from a template, with everyone who could sign under them if nothing held anybody back. Parameters that are
- * not given have their examples. Refused with pointers into `values`; an unknown template with the pointer "".
+ * Generates version 2 rules from a template, with everyone who could sign if nobody had an impediment.
+ * Omitted parameters use their example values. Violations point into `values`; an unknown template has the
+ * pointer "".
  * @param power the power that the rules are for; `"*"` is every power.
  */
 export const fromTemplate = (id: string, values: TemplateValues, power = usualPower): FromTemplate => {
@@ -65,7 +66,7 @@ export const expandTemplate = (id: string, values: TemplateValues, power: string
   return makeRules(template, values, power);
 };
 
-/** What a parameter expects, where the value is not that. */
+/** Returns a description of the expected value if a parameter's value is invalid, otherwise null. */
 const misfit = ({ kind }: Parameter, value: readonly string[] | number): string | null => {
   if (kind === 'people' || kind === 'powers') return typeof value === 'number' ? 'a list of names' : null;
   const least = kind === 'count' ? 1 : 0;
@@ -102,7 +103,7 @@ const makeRules = (template: Template, values: TemplateValues, power: string): M
   };
 };
 
-/** Reads rules as a case of their version. */
+/** Validates rules by parsing them as a case of their contract version. */
 const parseRules = (rules: Made & { version?: 2 }, power: string): ReturnType<typeof parseInput> =>
   parseInput({
     ...rules,
@@ -111,7 +112,10 @@ const parseRules = (rules: Made & { version?: 2 }, power: string): ReturnType<ty
     requiresChannelAccess: false,
   });
 
-/** A violation in the rules, told of the value that it comes from: that is what the caller wrote and can correct. */
+/**
+ * Redirects a violation in the generated rules to the parameter value that caused it, which the caller can
+ * correct.
+ */
 const inValues = (
   violation: Violation,
   { groups, rules, people }: Made,
@@ -137,10 +141,13 @@ const refuse = (pointer: string, message: string): FromTemplate => ({
   violations: [{ pointer, message }],
 });
 
-/** Classes of acts beyond any that a template makes. */
+/** Maximum number of classes of acts, more than any template produces. */
 const MOST_CLASSES = 1_000;
 
-/** Who could sign, for each kind of act that the rules tell apart; where facts are missing, once they are there. */
+/**
+ * Returns who could sign each class of acts that the rules distinguish, assuming that any missing facts are
+ * recorded.
+ */
 const signersOf = (input: QuorumInput): Signers[] => {
   const { classes } = distinctClasses(input, powersOf(input), MOST_CLASSES);
   return classes.flatMap((one): Signers[] => {

@@ -24,7 +24,7 @@ export const explainDecision = ({ input, output, ...options }: DecisionToExplain
 export const presentDecision = ({ input, output, ...options }: DecisionToExplain): Presentation =>
   present(JSON.parse(input) as QuorumInput, output, options);
 
-/** Null where the contract refuses the input. `text` is its canonical JSON. */
+/** Validates and decides an input, or returns null if it is invalid. `text` is its canonical JSON. */
 export const decideInput = (input: QuorumInput, text = canonicalJson(input)): Decided | null => {
   const parsed = parseInput(input);
   return parsed.ok ? { input: text, output: decide(parsed.input, `sha256:${hash('sha256', text)}`) } : null;
@@ -32,7 +32,10 @@ export const decideInput = (input: QuorumInput, text = canonicalJson(input)): De
 
 const maxCases = 1_000;
 
-/** Beyond this the text itself is refused: a hostile body repeats a key millions of times. */
+/**
+ * Maximum violations collected while parsing the JSON text; at this count the whole body is rejected. A
+ * hostile body could repeat a key millions of times.
+ */
 const maxInText = 10_000;
 
 /**
@@ -40,7 +43,8 @@ const maxInText = 10_000;
  * million would take the request thread longer to receive than this thread to find.
  */
 export const decideBody = (body: Uint8Array): BodyResponse => {
-  // Replacing bad bytes, as decoders do by default, would give two different bodies one hash.
+  // Rejects invalid UTF-8, because replacing bad bytes, as decoders do by default, would give two different
+  // bodies the same hash.
   if (!isUtf8(body)) return { unreadable: 'The body is not UTF-8.' };
   const { value, violations, readable } = readJsonText(Buffer.from(body).toString(), {
     maxViolations: maxInText,
@@ -87,7 +91,10 @@ const violationsOf = (batch: { cases: unknown }): Violation[] => {
   return violations;
 };
 
-/** What the reading of the text found: of the batch itself, and inside each case, with pointers that start there. */
+/**
+ * Splits the JSON parser's violations into those of the batch itself and those of each case, with pointers
+ * relative to the case.
+ */
 const sortByCase = (
   read: readonly Violation[],
 ): { outside: Violation[]; byCase: ReadonlyMap<number, Violation[]> } => {
@@ -106,9 +113,9 @@ const sortByCase = (
   return { outside, byCase };
 };
 
-/** @param read what the reading of the text found wrong in it already. */
+/** Validates and decides one case. @param read violations that the JSON parser already found in it. */
 const decideCase = (input: unknown, read: Violation[]): CaseAnswer => {
-  // A string is a case's JSON text to the parser, but here it is a case that is no object.
+  // `parseInput` would treat a string as JSON text, so it is quoted to be rejected as a non-object.
   const parsed = parseInput(typeof input === 'string' ? JSON.stringify(input) : input);
   if (parsed.ok && read.length === 0) return { text: canonicalJson(decide(parsed.input)) };
   return { refused: [...read, ...(parsed.ok ? [] : parsed.violations)] };

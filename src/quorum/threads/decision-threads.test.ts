@@ -11,10 +11,11 @@ const bytesOf = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value
 const small = newCase();
 const decided = { text: canonicalJson(decide(small)) };
 const hard = largeCase(newRandom(1), { people: 40, groups: 6, overlap: 0.3, rules: 2, pairs: 30 });
-/** Seconds of work, cut off by the tests that begin it. */
+/** A batch that takes seconds; the tests that start it abort it. */
 const endless = bytesOf({ cases: new Array(1_000).fill(hard) });
 
-// Threads take longer to start than most of these tests to run. Those that end one come last.
+// The threads are shared, since starting them takes longer than most tests. Tests that terminate a thread
+// come last.
 const decisions = openDecisions({ most: 2 });
 afterAll(() => decisions.close());
 
@@ -85,7 +86,7 @@ it('leaves to a thread what is small, where there is much of it', async () => {
   expect(new Set(texts.map(({ text }) => text)).size).toBe(1);
 });
 
-// Whoever receives a million violations is busy with them for seconds: that is the thread that answers all requests.
+// Receiving a million violations would block the main thread, which serves all requests, for seconds.
 it.each([
   ['in its text', `{${'"a":1,'.repeat(2_000)}"a":1}`],
   ['in its form', `{${Array.from({ length: 2_000 }, (_, index) => `"k${index}":1`).join(',')}}`],

@@ -17,15 +17,22 @@ import {
 
 export type Decisions = {
   /**
-   * The answer to a body: an input of the quorum contract, or a batch of them. `client` is whoever it is decided for:
-   * clients take turns, and however much one asks for, a thread is left for the others.
-   * @param signal aborted when nobody waits any more
-   * @throws Problem `too-much-work` beyond the budget; `rate-limited` where too much of the client waits
+   * Decides a request body: one quorum input or a batch. Clients are served round-robin by `client`, and one
+   * client can never occupy all threads.
+   * @param signal aborted when the caller stops waiting
+   * @throws Problem `too-much-work` if the processing limit is exceeded; `rate-limited` if the client has too
+   * much queued
    */
   readonly answer: (client: string, body: Uint8Array, signal?: AbortSignal) => Promise<BodyResponse>;
-  /** A decision on what the product itself put together, under the same rules; null where the contract refuses it. */
+  /**
+   * Decides an input that Lastro assembled itself, with the same scheduling and limits. Returns null if the
+   * input is invalid.
+   */
   readonly decide: (client: string, input: QuorumInput, signal?: AbortSignal) => Promise<Decided | null>;
-  /** A decision in words (`explain`), under the same rules: those of a large company can take longer than to decide. */
+  /**
+   * Explains a decision, with the same scheduling and limits. For a large company this can take longer than
+   * deciding.
+   */
   readonly explain: (client: string, decision: DecisionToExplain, signal?: AbortSignal) => Promise<Explained>;
   /** The presentation alone, which is cheaper than the explanation that includes it. */
   readonly present: (
@@ -44,7 +51,10 @@ export class DecisionFailure extends Error {
   }
 }
 
-/** What a thread is sent: bodies to decide and decisions to explain. It replies to each, in order. */
+/**
+ * A message to a worker thread: bodies to decide and decisions to explain. The thread replies to each, in
+ * order.
+ */
 export type ThreadRequest = readonly (Uint8Array | DecisionToExplain)[];
 /** A thread's reply to one request. */
 export type ThreadReply = { answer: BodyResponse | Explained } | { failure: string };
@@ -55,27 +65,33 @@ type Thread = {
   readonly worker: Worker;
   client: string;
   tasks: Task[];
-  /** Microseconds of processor time when the present body was first seen at work. */
+  /** The thread's CPU time, in microseconds, when the watchdog first saw the current task running. */
   since: number | undefined;
 };
 
-/** A body of 16 MiB takes some 500 MB at worst. Beyond this its thread ends, and the process goes on. */
+/**
+ * Heap limit of a worker thread. A 16 MiB body needs about 500 MB at worst. Above the limit the thread ends,
+ * and the process continues.
+ */
 const maxMegabytes = 1024;
 const maxWaitingBytes = 64 * 1_048_576;
 
-/** Small bodies of one client go to a thread together, up to these: the way there takes longer than their work. */
+/**
+ * Limits for batching one client's small bodies into one message, since the round trip to a thread costs more
+ * than their work.
+ */
 const together = { bodies: 32, bytes: 65_536 };
 
 /**
- * Up to these an explanation takes some 50 ms at worst, and a decision less. Most companies are as small, and the way to a
- * thread and back would take longer than the work.
+ * Whether a case is small enough for the main thread: explaining it takes about 50 ms at worst, and deciding
+ * it less. Most companies are this small, and a round trip to a worker would take longer than the work.
  */
 const isQuick = (people: readonly unknown[], input: string): boolean =>
   people.length <= 12 && input.length <= 16_384;
 
 /**
- * What such work may take of a processor in one turn of the event loop: an order can have a hundred parties. The rest goes
- * to threads. Not by the clock: where others have the processors, threads would only add to the work.
+ * CPU time that inline work may use per event-loop tick, since an order can have a hundred parties. The rest
+ * goes to worker threads. It is not wall-clock time, because on a busy machine threads would only add work.
  */
 const maxMicrosPerTick = 50_000;
 
@@ -93,17 +109,17 @@ const tooMuchWaiting = (): Problem =>
   });
 
 /**
- * Threads that read bodies and decide their cases: a hostile case may take a second, and a batch a thousand times
- * that, which the event loop that answers everything else does not have. Each starts when it is first needed.
- * @param most how many there are at most; of one client's bodies one fewer is worked on at once
- * @param cpuSeconds what a body may use of a processor: a busy machine changes nothing about it
+ * Opens a pool of worker threads that parse bodies and decide their cases. A hostile case may take a second,
+ * and a batch a thousand times that, which must not block the event loop. Threads start on demand.
+ * @param most maximum number of threads; one client can use all but one
+ * @param cpuSeconds CPU time limit per body, which does not depend on the machine's load
  */
 export const openDecisions = ({
   most = Math.max(3, availableParallelism()),
   cpuSeconds = 10,
 } = {}): Decisions => {
   const threads = new Set<Thread>();
-  /** Whose turn is next stands first. */
+  /** Queued tasks by client, in round-robin order. */
   const waiting = new Map<string, Task[]>();
   let microsPerTick = 0;
 
@@ -125,7 +141,8 @@ export const openDecisions = ({
 
   const start = (): Thread => {
     const worker = new Worker(new URL('./decision-worker.ts', import.meta.url), {
-      // The parent's own flags (an inspector, --input-type) are not meant for its threads, and some end them.
+      // The parent's flags (an inspector, --input-type) are not meant for worker threads, and some make them
+      // exit.
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: maxMegabytes },
     });
@@ -146,7 +163,7 @@ export const openDecisions = ({
       clearInterval(watch);
       end(thread, new Error(`a decision thread exited with code ${code}`));
     });
-    // It waits for requests, which is no reason for the process to stay.
+    // An idle worker must not keep the process alive.
     worker.unref();
     return thread;
   };
@@ -154,7 +171,7 @@ export const openDecisions = ({
   const checkTime = async (thread: Thread): Promise<void> => {
     const [task] = thread.tasks;
     if (!task) return;
-    // A thread that starts or ends has no answer to this, and has used up nothing.
+    // `cpuUsage` rejects while a thread is starting or exiting; the check is then skipped.
     const used = await thread.worker.cpuUsage().catch(() => undefined);
     if (!used || thread.tasks[0] !== task) return;
     const micros = used.user + used.system;
@@ -162,7 +179,7 @@ export const openDecisions = ({
     if (micros - thread.since > cpuSeconds * 1e6) end(thread, tooMuchWork());
   };
 
-  /** Ends a thread and fails what it works on; what it had not begun goes to another. */
+  /** Terminates a thread, fails its current task, and requeues the tasks that it had not started. */
   const end = (thread: Thread, reason: unknown): void => {
     if (!threads.delete(thread)) return;
     void thread.worker.terminate();
@@ -181,9 +198,10 @@ export const openDecisions = ({
       thread.client = client;
       thread.tasks = takeTogether(tasks);
       thread.worker.postMessage(thread.tasks.map(({ asked }) => asked) satisfies ThreadRequest);
-      // The thread that is left for others is there before they come: to start takes it longer than most decisions.
+      // Starts the thread reserved for other clients in advance, since starting one takes longer than most
+      // decisions.
       if (busy.length + 2 === most && threads.size < most) start();
-      // To the end of the line, where the client has more.
+      // Moves the client to the back of the queue if it has more tasks.
       waiting.delete(client);
       if (tasks.length > 0) waiting.set(client, tasks);
     }
@@ -244,7 +262,7 @@ export const openDecisions = ({
   };
 };
 
-/** Takes the first task from a list, and those after it that go along. */
+/** Removes the first task from a list, with as many following ones as fit into the same batch. */
 const takeTogether = (tasks: Task[]): Task[] => {
   let bytes = 0;
   const beyond = tasks.findIndex(({ size }, index) => {

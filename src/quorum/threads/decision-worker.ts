@@ -5,10 +5,10 @@ import { parentPort } from 'node:worker_threads';
 import { decideBody, explainDecision } from './decision-responses.ts';
 import type { ThreadReply, ThreadRequest } from './decision-threads.ts';
 
-// A thread of `openDecisions`: answers one after the other.
+// Worker thread of `openDecisions`, which handles requests sequentially.
 
-// Where processors are few, those who answer requests go first: a third of the turns is left. Linux has a priority for
-// each thread.
+// Lowers this thread's priority (Linux has one per thread), so that request handling comes first if CPUs are
+// scarce. The thread then gets a third of the CPU share of a normal one.
 const self = '/proc/thread-self';
 if (existsSync(self)) {
   const thread = Number(basename(readlinkSync(self)));

@@ -3,26 +3,26 @@ import { NOBODY } from '../prepare.ts';
 import type { Alternative } from '../rules.ts';
 import { countBits, orderKey } from './bits.ts';
 
-/** An alternative over masks of people; see `orderKey` for which bit is whose. */
+/** An alternative with its sets of people as bitmasks; see `orderKey` for the bit order. */
 export type MaskAlternative = {
-  /** Two to the number of people. */
+  /** 2 to the power of the number of people. */
   readonly span: number;
   readonly slots: readonly Slot[];
   readonly distinct: boolean;
-  /** The slots have no person in common, so that counting each on its own is exact. */
+  /** Whether the slots have no person in common, so that counting each separately is exact. */
   readonly disjoint: boolean;
   readonly mandatory: number;
   readonly pairs: readonly number[];
   readonly possible: boolean;
 };
 
-/** `need` people out of `mask`, from which the excluded requester is gone. */
+/** A requirement for `need` people out of `mask`. An excluded requester is already removed from the mask. */
 export type Slot = { readonly mask: number; readonly need: number };
 
-/** The bit of a person among `people`. */
+/** Returns the bit of the person with this rank, in a mask of `people` bits. */
 const bitOf = (people: number, rank: number): number => 1 << (people - 1 - rank);
 
-/** One mask for a list of ranks. */
+/** Converts a list of ranks to a bitmask. */
 export const maskOf = (people: number, ranks: readonly number[]): number => {
   let mask = 0;
   for (const rank of ranks) mask |= 1 << (people - 1 - rank);
@@ -30,8 +30,8 @@ export const maskOf = (people: number, ranks: readonly number[]): number => {
 };
 
 /**
- * Two requirements over the same people become one: with different people for each, their numbers add up;
- * counted on their own, the larger includes the other.
+ * Converts an alternative to bitmasks. Requirements over the same people are merged: with distinct counting
+ * their minimums add up, and with cumulative counting the larger one applies.
  */
 export const toMasks = (people: number, alternative: Alternative): MaskAlternative => {
   const { requires, distinct, mandatory, notTogether, excluded } = alternative;
@@ -60,7 +60,9 @@ export const toMasks = (people: number, alternative: Alternative): MaskAlternati
   return { span: 2 ** people, slots, distinct, disjoint, mandatory: required, pairs, possible };
 };
 
-/** Whether the people of the mask fill every requirement, mandatory people and pairs aside. */
+/**
+ * Whether the people in the mask fill every requirement, ignoring mandatory people and `notTogether` pairs.
+ */
 export const fills = (alternative: MaskAlternative, mask: number): boolean => {
   for (const slot of alternative.slots) if (countBits(slot.mask & mask) < slot.need) return false;
   if (!alternative.distinct || alternative.disjoint) return true;
@@ -73,7 +75,10 @@ export const isPairFree = (alternative: MaskAlternative, mask: number): boolean 
   return true;
 };
 
-/** Bipartite matching by augmenting paths: each place of a slot takes a person of its own. */
+/**
+ * Whether every seat of every slot can be assigned a different person, by bipartite matching with augmenting
+ * paths.
+ */
 const matches = (slots: readonly Slot[], mask: number): boolean => {
   const held = new Int32Array(slots.length);
   let free = mask;
@@ -98,7 +103,7 @@ const matches = (slots: readonly Slot[], mask: number): boolean => {
           held[slotIndex] = (held[slotIndex] ?? 0) | bit;
           return true;
         }
-        // Looking for another place may have tried more people.
+        // The recursive call may have marked more people as tried.
         movable &= ~tried;
       }
     }
@@ -114,8 +119,8 @@ const matches = (slots: readonly Slot[], mask: number): boolean => {
 };
 
 /**
- * The keys of all inclusion-minimal sets of people of `pool` that satisfy the alternative, repeats possible;
- * undefined when filling the places one way after the other would take more than `most` ways.
+ * Returns the keys of all inclusion-minimal sets of people in `pool` that satisfy the alternative, possibly
+ * with duplicates. Returns undefined if there are more than `maxWays` assignments to enumerate.
  */
 export const minimalSets = (
   alternative: MaskAlternative,
@@ -134,12 +139,14 @@ export const minimalSets = (
 };
 
 /**
- * All minimal sets of a distinct alternative are of one size: they are the mandatory people and a basis of
- * what is left of a transversal matroid once those are in. So the smallest unions are the minimal ones.
+ * Enumerates the minimal sets of a distinct alternative. They all have the same size: each is the mandatory
+ * people plus a basis of the transversal matroid contracted by them. So the smallest unions are exactly the
+ * minimal ones.
  */
 const distinctSets = (alternative: MaskAlternative, pool: number): number[] => {
   const { span, slots, mandatory, disjoint } = alternative;
-  // Worked out before pairs thin out the sets: a larger one that they leave would still not be minimal.
+  // The size is computed before pairs filter the sets, because a larger set that survives the filter would
+  // still not be minimal.
   const size = mandatory === 0 || disjoint ? sizeByCounts(alternative) : smallestUnion(alternative, pool);
   const keys: number[] = [];
   fillDistinct(slots, pool, (used) => {
@@ -152,7 +159,7 @@ const distinctSets = (alternative: MaskAlternative, pool: number): number[] => {
 
 const MASK_BITS = 32;
 
-/** The size of a minimal set where no mandatory person is in two slots. */
+/** Returns the size of a minimal set, assuming that no mandatory person is in two slots. */
 const sizeByCounts = ({ slots, mandatory }: MaskAlternative): number => {
   let size = countBits(mandatory);
   for (const { mask, need } of slots) size += Math.max(0, need - countBits(mask & mandatory));
@@ -167,12 +174,15 @@ const smallestUnion = ({ slots, mandatory }: MaskAlternative, pool: number): num
   return smallest;
 };
 
-/** The person with the smallest id. Taken first, the sets come up nearly in the order they are sorted into. */
+/**
+ * Returns the bit of the person with the smallest id. Choosing it first generates sets in nearly sorted
+ * order.
+ */
 const highestBit = (mask: number): number => 1 << (31 - Math.clz32(mask));
 
-/** Calls `then` with each set of people that fills all slots, once for each way to do so. */
+/** Calls `then` with each set of people that fills all slots, once per assignment. */
 const fillDistinct = (slots: readonly Slot[], pool: number, then: (used: number) => void): void => {
-  /** Takes `open` more people for a slot, all of them from `rest`; then goes on with the next slot. */
+  /** Chooses `open` more people from `rest` for a slot, then continues with the next slot. */
   const fill = (index: number, open: number, rest: number, used: number): void => {
     if (open === 0) {
       const next = slots[index + 1];
@@ -190,7 +200,10 @@ const fillDistinct = (slots: readonly Slot[], pool: number, then: (used: number)
   fill(-1, 0, 0, 0);
 };
 
-/** A cumulative slot takes only what the ones before it left open; what came out too large is dropped. */
+/**
+ * Enumerates the minimal sets of a cumulative alternative. Each slot adds only the people that it still lacks
+ * after earlier slots, and non-minimal results are dropped.
+ */
 const cumulativeSets = (alternative: MaskAlternative, pool: number): number[] => {
   const { span, slots, mandatory } = alternative;
   const keys: number[] = [];
@@ -216,7 +229,7 @@ const cumulativeSets = (alternative: MaskAlternative, pool: number): number[] =>
   return keys;
 };
 
-/** Whether each person of the set is mandatory, or one of its slots has nobody to spare. */
+/** Whether a set is minimal: each person is either mandatory or in a slot that has exactly its minimum. */
 export const hasNoSpare = ({ slots, mandatory }: MaskAlternative, mask: number): boolean => {
   let needed = mandatory;
   for (const slot of slots) if (countBits(slot.mask & mask) === slot.need) needed |= slot.mask;

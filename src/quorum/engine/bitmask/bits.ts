@@ -6,17 +6,19 @@ export const countBits = (mask: number): number => {
 };
 
 /**
- * Sets are masks in which the smaller id has the higher bit, so that of two sets the one that comes first by
- * ids, element by element, is the larger number. One key therefore orders by weight and then by ids; `span` is
- * two to the number of people, which keeps the keys of few people small integers.
+ * Returns a key that sorts sets by weight, then by ids. In a mask the smaller id has the higher bit, so the
+ * set that comes first lexicographically is the larger number. `span` is 2 to the power of the number of
+ * people, which keeps keys small integers for few people.
  */
 export const orderKey = (span: number, weight: number, mask: number): number =>
   weight * span + (span - 1 - mask);
 
-/** The mask that a key was made of: its low bits, which `&` takes from a number of any size. */
+/**
+ * Recovers the mask from the low bits of a key. `&` extracts them correctly even from a number above 2^32.
+ */
 export const maskOfKey = (span: number, key: number): number => span - 1 - (key & (span - 1));
 
-/** Most people whose sets fit a mask: bit 30 and up would make it negative. */
+/** Maximum number of people in a bitmask; higher bits could make it negative. */
 export const MASK_PEOPLE = 30;
 
 /** Sorts keys and drops repeats, in place. */
@@ -30,7 +32,10 @@ export const sortUnique = (keys: number[]): void => {
   keys.length = end;
 };
 
-/** The inclusion-minimal masks of sorted keys, at most `most`: no subset of a set ever comes after it. */
+/**
+ * Returns at most `limit` inclusion-minimal masks from sorted keys, in which a subset always precedes its
+ * supersets.
+ */
 export const minimalMasks = (span: number, keys: readonly number[], most: number): number[] => {
   const minimal: number[] = [];
   for (let i = 0; i < keys.length && minimal.length < most; i++) {

@@ -8,8 +8,9 @@ import { countBits, MASK_PEOPLE, maskOfKey, minimalMasks, orderKey, sortUnique }
 import { minimalSetsByTable, smallestHittingSetByTable } from './table.ts';
 
 /**
- * Decides by listing every minimal coalition as a mask: exact in every field, or undefined when there are too
- * many to list, or too many people. Up to `TABLE_PEOPLE` people it never gives up, whatever the rules say.
+ * Decides by enumerating every minimal coalition as a bitmask. The result is exact in every field, or
+ * undefined if there are too many coalitions or people. It always succeeds for up to `TABLE_PEOPLE` people,
+ * whatever the rules.
  */
 export const decideByMasks = (problem: Problem): Findings | undefined => {
   const { people } = problem;
@@ -43,16 +44,16 @@ export const decideByMasks = (problem: Problem): Findings | undefined => {
   };
 };
 
-/** Every minimal coalition as a mask, for who needs no more; undefined where masks are not the way. */
+/** Returns only the minimal coalitions, as bitmasks, or undefined if the case is too large for bitmasks. */
 export const listCoalitions = (
   people: number,
   alternatives: readonly Alternative[],
   eligible: readonly number[],
 ): readonly number[] | undefined => listByMasks(people, alternatives, eligible)?.within.coalitions;
 
-/** The people of a mask, each under the name for the rank. */
+/** Returns the ids of the people in a mask. `ids` is indexed by rank. */
 export const namesOf = (mask: number, ids: readonly string[]): string[] => {
-  // A loop of its own: a list of ranks in between would cost `summarize` a fifth of its time.
+  // Does not call `ranksOf`: the intermediate list would cost `summarize` a fifth of its time.
   const names: string[] = [];
   for (let rest = mask; rest !== 0; ) {
     const bit = 31 - Math.clz32(rest);
@@ -90,25 +91,36 @@ const showCoalitions = (
   return { total: coalitions.length, totalExact: true, minimal };
 };
 
-/** Subsets of this many people fit a table, so that no number of rules makes the engine give up. */
+/**
+ * Up to this many people, a table of all subsets is always used, so the engine handles any number of rules.
+ */
 const TABLE_PEOPLE = 12;
 
-/** Ways to fill an alternative, and sets in all, beyond which more people than that go to the bounded search. */
+/**
+ * Maximum assignments to enumerate for one alternative, and maximum sets in total without a subset table.
+ * Larger cases use the table or the bounded search.
+ */
 const MOST_WAYS_TO_FILL = 4000;
 
-/** A few people more have a table as well, with so many subsets of all alternatives together, and so many sets. */
+/**
+ * Above `TABLE_PEOPLE`, a subset table is still used within these limits: subsets over all alternatives, and
+ * resulting sets.
+ */
 const MOST_SUBSETS = 2 ** 20;
 const MOST_SETS_BY_TABLE = 16_000;
 
-/** Looks at a set that finding the fewest absences may take before that goes by a table too. */
+/** Maximum set visits in the hitting-set search before it falls back to a subset table. */
 const HITTING_STEPS = 2_000_000;
 
-/** Most people whose fewest absences have a table. */
+/** Maximum number of people for which the hitting set is computed with a subset table. */
 const HITTING_PEOPLE = 16;
 
 type Within = { readonly coalitions: readonly number[]; readonly satisfied: readonly boolean[] };
 
-/** Every minimal coalition inside `pool`, by size and then by ids, and which alternatives have one. */
+/**
+ * Returns every minimal coalition within `pool`, sorted by size and then by ids, and which alternatives are
+ * satisfied.
+ */
 const coalitionsWithin = (
   alternatives: readonly MaskAlternative[],
   pool: number,
@@ -127,7 +139,7 @@ const coalitionsWithin = (
     satisfied.push(found.length > 0);
     if (keys.length === 0) keys = found;
     else for (let i = 0; i < found.length; i++) keys.push(found[i] ?? 0);
-    // Repeats are dropped on the way, so that many alternatives over few people stay few sets.
+    // Removes duplicates periodically, so that many alternatives over few people do not accumulate many sets.
     if (keys.length > Math.min(enough, most)) {
       sortUnique(keys);
       enough = Math.max(MOST_WAYS_TO_FILL, 2 * keys.length);
@@ -161,7 +173,10 @@ const ranksOf = (mask: number, people: number): number[] => {
   return ranks;
 };
 
-/** Whether the signers hold a coalition, else the smallest sets of people that complete one. */
+/**
+ * Returns whether the signers contain a coalition and, if not, the smallest sets of people that would
+ * complete one.
+ */
 const complete = (
   coalitions: readonly number[],
   signers: number,
@@ -181,7 +196,10 @@ const complete = (
   };
 };
 
-/** What repairs would do, when eligible people have no coalition: the coalitions of everyone, less who is eligible. */
+/**
+ * Finds the cheapest repairs if eligible people form no coalition: lists the coalitions of all people, then
+ * removes the eligible ones from each.
+ */
 const repair = (
   problem: Problem,
   alternatives: readonly MaskAlternative[],
@@ -203,7 +221,7 @@ const repair = (
     byUncertain: within.coalitions.some((coalition) => (coalition & ~usable) === 0),
     nearest: minimalMasks(span, keys, MAX_OPTIONS).map((open) => ({
       people: ranksOf(open, people),
-      // Coalitions go by size and ids, so the first that needs no other repair is the one to show.
+      // Coalitions are sorted by size and ids, so the first one that needs no other repair is shown.
       coalition: ranksOf(within.coalitions.find((set) => (set & ~(eligible | open)) === 0) ?? 0, people),
     })),
   };

@@ -3,8 +3,8 @@ import { hasNoSpare, isPairFree } from './alternative.ts';
 import { countBits, orderKey } from './bits.ts';
 
 /**
- * The keys of all minimal sets of an alternative, by one mark for each subset: work that grows with the
- * subsets alone, however many requirements overlap and however many ways there are to fill them.
+ * Returns the keys of all minimal sets of an alternative, using a table with one flag per subset. The work
+ * depends only on the number of subsets, not on how requirements overlap or how many assignments there are.
  */
 export const minimalSetsByTable = (alternative: MaskAlternative, pool: number, people: number): number[] => {
   const { mandatory, possible, distinct } = alternative;
@@ -12,7 +12,7 @@ export const minimalSetsByTable = (alternative: MaskAlternative, pool: number, p
   return distinct ? distinctSets(alternative, pool, people) : cumulativeSets(alternative, pool, people);
 };
 
-/** Fills one place at a time and keeps each reached set once. */
+/** Fills one seat at a time, keeping each reachable set only once. */
 const distinctSets = (alternative: MaskAlternative, pool: number, people: number): number[] => {
   const seen = new Uint8Array(2 ** people);
   let reached = [0];
@@ -24,7 +24,7 @@ const distinctSets = (alternative: MaskAlternative, pool: number, people: number
         while (rest !== 0) {
           const bit = rest & -rest;
           rest &= ~bit;
-          // Every set of one round has the same size, so a mark of an earlier round is never met again.
+          // All sets of one round have the same size, so flags from earlier rounds never collide with them.
           if (seen[set | bit] === 1) continue;
           seen[set | bit] = 1;
           next.push(set | bit);
@@ -53,18 +53,19 @@ const cumulativeSets = (alternative: MaskAlternative, pool: number, people: numb
   return keys;
 };
 
-/** The size of a smallest set of people that meets each of the given sets, by one mark for each subset. */
+/** Returns the size of a minimum hitting set of the given sets, using a table with one flag per subset. */
 export const smallestHittingSetByTable = (sets: readonly number[], people: number): number => {
   const all = 2 ** people;
   const holds = new Uint8Array(all);
   for (let i = 0; i < sets.length; i++) holds[sets[i] ?? 0] = 1;
   let most = 0;
   for (let present = 0; present < all; present++) {
-    // One of the sets is in these people when it is in them less one; smaller numbers have been marked already.
+    // A subset contains one of the sets if it does so with one person removed. Smaller masks are already
+    // computed.
     for (let rest = present; rest !== 0 && holds[present] === 0; rest &= rest - 1) {
       holds[present] = holds[present & ~(rest & -rest)] ?? 0;
     }
-    // Those who are not here meet every set when none is in those who are.
+    // If the present people contain none of the sets, the absent people hit all of them.
     if (holds[present] === 0) most = Math.max(most, countBits(present));
   }
   return people - most;

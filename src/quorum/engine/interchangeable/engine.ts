@@ -10,7 +10,7 @@ import { newClasses, noCounts } from './people.ts';
 import type { Found } from './search.ts';
 import { findAddition, findInAlternative, findSatisfying } from './search.ts';
 
-/** Looks at an edge of a network that each part of a decision may take. */
+/** Step budget of each part of a decision. A step is one visit to an edge of a flow network. */
 export type StepLimits = Readonly<
   Record<'verdict' | 'coalitions' | 'ways' | 'indispensable' | 'absences', number>
 >;
@@ -33,8 +33,9 @@ type Context = {
 };
 
 /**
- * Decides by classes of interchangeable people and bounded search: the way for many people. What was not
- * proven is named in `inexact`. Without pairs the verdict is a matter of flows, and always exact.
+ * Decides large cases by bounded search over classes of interchangeable people. Fields that were not proven
+ * are listed in `inexact`. Without `notTogether` pairs, the verdict is a max-flow problem and is always
+ * exact.
  */
 export const decideByClasses = (problem: Problem, limits: StepLimits = STEPS): Findings => {
   const classes = newClasses(problem);
@@ -85,7 +86,10 @@ const answerOf = (found: readonly Found[]): SearchResult => {
   return found.includes('unknown') ? 'unknown' : 'no';
 };
 
-/** Each alternative has steps of its own, so that one hard alternative does not hide that another is easy. */
+/**
+ * Searches each alternative with its own share of the step budget, so that a hard one cannot starve an easy
+ * one.
+ */
 const satisfyAlternatives = (classes: Classes, limits: StepLimits, counts: Counts): Found[] => {
   const share = Math.ceil(limits.verdict / Math.max(1, classes.alternatives.length));
   return classes.alternatives.map((alternative) =>
@@ -113,7 +117,7 @@ const examineAll = (
   });
 };
 
-/** Whether eligible people could fill the requirements, pairs and mandatory people aside. */
+/** Whether eligible people can fill the requirements, ignoring pairs and mandatory people. */
 const isFilled = ({ requires, excluded, distinct }: Alternative, isEligible: Counts): boolean => {
   const slots = requires.map(({ need, members }) => ({
     need,
@@ -126,7 +130,10 @@ const isFilled = ({ requires, excluded, distinct }: Alternative, isEligible: Cou
 
 type Explored = Pick<Findings, 'coalitions' | 'indispensable' | 'toleratedAbsences' | 'signed' | 'nearest'>;
 
-/** What there is to say of coalitions when there is one. */
+/**
+ * Computes the coalition list, indispensable people, tolerated absences and completions, given that a
+ * coalition exists.
+ */
 const explore = (context: Context, coalition: Counts): Explored => {
   const { problem, classes, ones, limits, inexact } = context;
   const { eligible, limit } = problem;
@@ -152,13 +159,16 @@ const explore = (context: Context, coalition: Counts): Explored => {
   };
 };
 
-/** Who is in every coalition is in this one, and without them there is none. */
+/**
+ * Finds the people who are in every coalition. They must be in the given one, so each of its classes is
+ * tested with one person removed.
+ */
 const findIndispensable = ({ problem, classes, limits, inexact }: Context, coalition: Counts): number[] => {
   const counts = classes.count(problem.eligible);
   const steps = { left: limits.indispensable };
   const ranks: number[] = [];
   for (let own = 0; own < coalition.length; own++) {
-    // One who can take another's place makes neither indispensable.
+    // If the class has a spare person, its members can replace each other and none is indispensable.
     if (coalition[own] !== counts[own] || coalition[own] === 0) continue;
     if (steps.left <= 0) inexact.add('indispensable');
     const less = counts.slice();
@@ -190,7 +200,10 @@ const complete = (context: Context, signed: readonly number[]): Findings['signed
   return { sufficient: false, completions: list.sets };
 };
 
-/** What repairs would do when eligible people have no coalition; nothing is said when that is not proven. */
+/**
+ * Finds the nearest repairs if eligible people form no coalition. If that is not proven, returns none and
+ * marks the fields as inexact.
+ */
 const repair = (context: Context, isProven: boolean): Explored => {
   const { problem, classes, limits, inexact } = context;
   const nothing: Explored = {
@@ -225,7 +238,10 @@ const repair = (context: Context, isProven: boolean): Explored => {
   };
 };
 
-/** The first coalition once these people are repaired, each of whom is in all of them. */
+/**
+ * Returns the first coalition that exists once these people are repaired. Every such coalition includes all
+ * of them.
+ */
 const firstWith = (context: Context, people: readonly number[]): number[] => {
   const { problem, classes, ones, limits, inexact } = context;
   const candidates = [...problem.eligible, ...people].sort((a, b) => a - b);
@@ -242,7 +258,10 @@ const firstWith = (context: Context, people: readonly number[]): number[] => {
   return list.sets[0] ?? anyWith(context, candidates);
 };
 
-/** Some coalition of these people, where the list of them was cut before its first. */
+/**
+ * Returns any coalition of these people. Used if the ordered listing ran out of steps before its first
+ * result.
+ */
 const anyWith = ({ apart: getApart, limits }: Context, people: readonly number[]): number[] => {
   const apart = getApart();
   const none = noCounts(apart.members.length);

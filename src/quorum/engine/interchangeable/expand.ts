@@ -1,9 +1,9 @@
 import type { Vector } from './minimal-vectors.ts';
 
-/** Sorted ranks. */
+/** A set of people as a sorted list of ranks. */
 export type RankSet = readonly number[];
 
-/** The order of the contract for sets of one size or weight: element by element. */
+/** Compares sets lexicographically, which is the contract's order for sets of equal size or weight. */
 export const compareSets = (a: RankSet, b: RankSet): number => {
   const both = Math.min(a.length, b.length);
   for (let i = 0; i < both; i++) {
@@ -14,8 +14,8 @@ export const compareSets = (a: RankSet, b: RankSet): number => {
 };
 
 /**
- * The first `limit` sets that the vectors stand for, by weight and then element by element. `members` are the
- * people of each class, `weights` what one of them adds.
+ * Expands class vectors into the first `limit` sets of people, ordered by weight and then lexicographically.
+ * `members` holds the people of each class, and `weights` the weight of one person of each class.
  */
 export const firstSets = (
   vectors: readonly Vector[],
@@ -26,7 +26,8 @@ export const firstSets = (
   const starts = vectors
     .map((vector) => ({ vector, weight: weigh(vector, weights), first: firstSet(vector, members) }))
     .sort((a, b) => a.weight - b.weight || compareSets(a.first, b.first))
-    // Each vector has a set of its own at its place in this order, so no later vector has one of the first.
+    // Each vector contributes at least its first set, so vectors beyond `limit` cannot contribute to the
+    // first `limit` sets.
     .slice(0, limit);
   const sets: number[][] = [];
   for (let at = 0; at < starts.length && sets.length < limit; ) {
@@ -47,7 +48,7 @@ export const firstSets = (
   return sets;
 };
 
-/** How many sets the vectors stand for; infinity when that is more than 2^53 − 1. */
+/** Counts the sets that the vectors represent. Returns infinity above 2^53 − 1. */
 export const countSets = (vectors: readonly Vector[], members: readonly RankSet[]): number => {
   let total = 0;
   for (const vector of vectors) {
@@ -76,7 +77,7 @@ const firstSet = (vector: Vector, members: readonly RankSet[]): number[] => {
   return set.sort((a, b) => a - b);
 };
 
-/** The first sets of one vector in order, up to `most` of them and up to `last`. */
+/** Returns the sets of one vector in order, stopping after `limit` sets or at the first set beyond `last`. */
 const setsOf = (
   vector: Vector,
   members: readonly RankSet[],
@@ -134,7 +135,8 @@ export const choose = (from: number, count: number): number => {
   let ways = 1;
   for (let i = 1; i <= steps; i++) {
     const product = ways * (from - i + 1);
-    // The quotient may be small enough where the product before it is not.
+    // The quotient may be a safe integer even if the intermediate product is not, so this falls back to
+    // bigint.
     if (product > Number.MAX_SAFE_INTEGER) return chooseOfMany(from, steps);
     ways = product / i;
   }

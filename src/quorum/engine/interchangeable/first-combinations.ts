@@ -7,35 +7,36 @@ import { findAddition } from './search.ts';
 
 export type ListRequest = {
   readonly classes: Classes;
-  /** The classes with everyone apart, made when first asked for. */
+  /** Returns classes with one person each, built lazily. */
   readonly apart: () => Classes;
-  /** People who are there in any case, at no cost. */
+  /** People who are always included, at no cost. */
   readonly base: readonly number[];
   /** People to choose from. */
   readonly candidates: readonly number[];
-  /** By rank: what each adds to the weight of a set, which comes first in the order. */
+  /** Each person's contribution to the weight of a set, by rank. Sets are ordered by weight first. */
   readonly weights: ArrayLike<number>;
   readonly limit: number;
   readonly steps: number;
-  /** An addition that is known already. */
+  /** An already known addition, used if the search finds none. */
   readonly known?: Counts;
 };
 
 export type Listed = {
   readonly sets: number[][];
-  /** A lower bound unless `totalExact`. */
+  /** Number of sets; a lower bound unless `totalExact`. */
   readonly total: number;
   readonly totalExact: boolean;
-  /** The sets are proven to be the first. */
+  /** Whether `sets` are proven to be the first in order. */
   readonly orderExact: boolean;
 };
 
-/** Vectors beyond this are not worth their memory. */
+/** Maximum number of vectors per alternative, to bound memory. */
 const MOST_VECTORS = 3000;
 
 /**
- * The first minimal additions to `base`, by weight and then by ids. Over classes first; where these give too
- * many vectors, person by person, which finds the first ones in order without going through the others.
+ * Lists the first minimal additions to `base`, by weight and then by ids. Searches over classes first. If
+ * that gives too many vectors, searches person by person, which finds the first sets in order without
+ * enumerating the rest.
  */
 export const listFirst = (request: ListRequest): Listed => {
   const { classes, base, candidates, limit } = request;
@@ -48,7 +49,7 @@ export const listFirst = (request: ListRequest): Listed => {
   });
   const isCandidate = new Set(candidates);
   const members = classes.members.map((ranks) => ranks.filter((rank) => isCandidate.has(rank)));
-  // The people of a class are alike, in their weight too.
+  // All people of a class have the same weight.
   const weights = classes.members.map(([rank = 0]) => request.weights[rank] ?? 1);
   if (byClass.complete) {
     const total = countSets(byClass.vectors, members);
@@ -71,10 +72,10 @@ export const listFirst = (request: ListRequest): Listed => {
   return { sets, total: Math.max(total, sets.length), totalExact: false, orderExact: personal.orderExact };
 };
 
-/** An alternative may take this part of the steps. */
+/** One alternative may use 1/SHARES of the step budget. */
 const SHARES = 8;
 
-/** Adds an addition for each alternative, so that a list cut short is not one alternative's alone. */
+/** Adds one addition per alternative, so that a truncated list does not cover only a single alternative. */
 const withOthers = (
   vectors: readonly Vector[],
   { classes, base, candidates, steps }: ListRequest,
@@ -87,7 +88,7 @@ const withOthers = (
     const share = { left: Math.ceil(steps / SHARES) };
     left -= share.left;
     const found = findAddition(classes, there, open, share, [alternative]);
-    // Steps used up: it may not be minimal.
+    // If the step budget ran out, the addition may not be minimal.
     if (!found || share.left <= 0) continue;
     left += share.left;
     const vector = toVector(found);
@@ -96,7 +97,7 @@ const withOthers = (
   return [...byKey.values()];
 };
 
-/** One set at least, where neither way came to its first: there is a coalition, and one is to be shown. */
+/** Returns one set if neither search produced any, so that an existing coalition is always shown. */
 const anySet = (
   { classes, base, candidates, steps, known }: ListRequest,
   members: readonly (readonly number[])[],
@@ -124,7 +125,7 @@ const listByPerson = (request: ListRequest): { sets: number[][]; orderExact: boo
   };
 };
 
-/** Two lists as one, in order and without repeats. */
+/** Merges two lists of sets in order, without duplicates. */
 const merge = (a: number[][], b: number[][], { weights, limit }: ListRequest): number[][] => {
   const weigh = (set: readonly number[]): number => set.reduce((sum, rank) => sum + (weights[rank] ?? 1), 0);
   const byKey = new Map([...a, ...b].map((set) => [set.join(' '), { set, weight: weigh(set) }]));

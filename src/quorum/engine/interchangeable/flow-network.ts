@@ -1,19 +1,22 @@
-/** By class, the classes whose people may not sign with its own. */
+/** For each class, the classes whose people may not sign together with its people. */
 export type Conflicts = readonly (readonly number[])[];
 
 /**
- * How many people of each class. Plain arrays: typed ones of this size live outside the heap, and searches make
- * and drop them by the hundred thousand.
+ * Number of people in each class. These are plain arrays, because typed arrays of this size are allocated
+ * off-heap, and a search creates hundreds of thousands.
  */
 export type Counts = number[];
 
-/** Bounded work counts looks at an edge of a network; never time, so that every machine gives the same answer. */
+/**
+ * A work budget, counted in visits to network edges. It is never measured in time, so that every machine
+ * gives the same result.
+ */
 export type Steps = { left: number };
 
 /**
- * Which classes fill which requirements (slots) of one alternative, as a flow network.
- * Classes that exclude one another share a node: at most one of them can be in a set, so a node carries the people of
- * its largest class. That bound is what makes many hard cases provable.
+ * A flow network that models which classes can fill which requirements (slots) of one alternative. Mutually
+ * exclusive classes share a node: at most one of them can be in a set, so the node's capacity is the size of
+ * its largest class. This bound makes many hard cases provable.
  */
 export type Network = {
   readonly need: Int32Array;
@@ -27,18 +30,18 @@ export type Network = {
   /** Edges of node `n` are `nodeEdges` from `nodeStart[n]` to `nodeStart[n + 1]`. */
   readonly nodeStart: Int32Array;
   readonly nodeEdges: Int32Array;
-  /** Every class has a node of its own, so that the counts are the capacities. */
+  /** Whether every class has its own node, so that the counts are the capacities. */
   readonly isExact: boolean;
   /** The classes that have an edge. */
   readonly classes: readonly number[];
-  /** No class is in two slots, so that counting is enough. */
+  /** Whether no class is in two slots, so that counting suffices and no flow is needed. */
   readonly disjoint: boolean;
   readonly scratch: Scratch;
 };
 
 /**
- * What a flow is worked out in. The networks of many alternatives share one, which would else be most of their
- * memory: a flow holds until the next one is asked for, of whichever alternative.
+ * Scratch buffers for computing flows. All alternatives share one set, since separate buffers would dominate
+ * memory. A flow is therefore valid only until the next one is computed, for any alternative.
  */
 export type Scratch = {
   flow: Int32Array;
@@ -48,7 +51,7 @@ export type Scratch = {
   cameBy: Int32Array;
   tookFrom: Int32Array;
   seenNode: Uint8Array;
-  /** By class, its own number: the nodes of a network without pairs. */
+  /** The identity mapping from class to node, used by networks without pairs. */
   readonly apart: Int32Array;
 };
 
@@ -65,7 +68,7 @@ export const newScratch = (classes: number): Scratch => ({
   apart: eachApart(classes),
 });
 
-/** Buffers that are too small are made anew. */
+/** Reallocates the scratch buffers that are too small. */
 const ensureCapacity = (scratch: Scratch, edges: number, slots: number): void => {
   if (scratch.flow.length < edges) scratch.flow = new Int32Array(edges);
   if (scratch.queue.length >= slots) return;
@@ -153,7 +156,10 @@ const isDisjoint = (edgeSlot: Int32Array, nodeStart: Int32Array, nodeEdges: Int3
   return true;
 };
 
-/** A partition into sets of classes that all exclude one another, found greedily, most conflicts first. */
+/**
+ * Greedily partitions the classes into cliques of mutually exclusive classes, starting with those that have
+ * the most conflicts.
+ */
 const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
   const nodeOf = eachApart(classes);
   const degree = (own: number): number => conflicts[own]?.length ?? 0;
@@ -162,7 +168,7 @@ const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
   const size = new Int32Array(classes);
   const linked = new Int32Array(classes);
   for (const own of byDegree) {
-    // A clique can take the class in when as many of its neighbours are in that clique as the clique has.
+    // A class can join a clique if it conflicts with every member of that clique.
     linked.fill(0);
     let joined = own;
     const others: readonly number[] = conflicts[own] ?? [];
@@ -178,7 +184,10 @@ const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
   return nodeOf;
 };
 
-/** Whether the people of `counts` could fill every slot, if a node's classes were one. Exact without pairs. */
+/**
+ * Whether the people in `counts` can fill every slot, treating the classes of a node as one. Exact if there
+ * are no pairs.
+ */
 export const canFill = (network: Network, counts: Counts, steps: Steps): boolean => {
   const { need, distinct, disjoint } = network;
   const capacity = capacities(network, counts, steps);
@@ -196,7 +205,10 @@ export const canFill = (network: Network, counts: Counts, steps: Steps): boolean
   return true;
 };
 
-/** How many places the people of `counts` can fill at once; distinct alternatives only. */
+/**
+ * Returns the maximum number of seats that the people in `counts` can fill at once. Only for distinct
+ * alternatives.
+ */
 export const countFilled = (network: Network, counts: Counts, steps: Steps): number => {
   const { need, disjoint } = network;
   const capacity = capacities(network, counts, steps);
@@ -228,7 +240,10 @@ export const maxShortfall = ({ need, start, edgeClass }: Network, counts: Counts
   return most;
 };
 
-/** How many of each class filled a slot in the last `canFill` of a distinct alternative that was true. */
+/**
+ * Returns how many people of each class the last flow used. Valid only after `canFill` succeeded for a
+ * distinct alternative.
+ */
 export const filledBy = ({ edgeClass, scratch }: Network, classes: number): Counts => {
   const taken: Counts = new Array(classes).fill(0);
   for (let edge = 0; edge < edgeClass.length; edge++) {
@@ -239,9 +254,9 @@ export const filledBy = ({ edgeClass, scratch }: Network, classes: number): Coun
 };
 
 /**
- * The fewest people whose absence leaves some slot unfilled, given that `counts` fill all: for each slot, how
- * many more places it could have. By Hall's condition the tightest set of slots shows in one of them. Undefined
- * when it would take more than the steps and the overdraft.
+ * Returns the minimum number of absences that leave a slot unfilled, given that `counts` fills all slots. It
+ * measures how many extra seats each slot could fill; by Hall's condition, the tightest set of slots shows up
+ * in one of them. Returns undefined if the step budget and the overdraft are exhausted.
  */
 export const fewestToBreak = (
   network: Network,
@@ -274,7 +289,10 @@ export const fewestToBreak = (
   return fewest;
 };
 
-/** How many people each node may give: its class's, or those of the largest of classes that exclude one another. */
+/**
+ * Returns each node's capacity: the count of its class, or the largest count among its mutually exclusive
+ * classes.
+ */
 const capacities = (network: Network, counts: Counts, steps: Steps): Counts => {
   const { classes, nodeOf, scratch, isExact } = network;
   const { capacity } = scratch;
@@ -293,7 +311,10 @@ const clearFlow = ({ edgeClass, scratch }: Network): void => {
   scratch.used.fill(0);
 };
 
-/** How many people a slot has on its own; of classes that exclude one another only the largest. */
+/**
+ * Counts the people available to one slot in isolation. Of mutually exclusive classes, only the largest
+ * counts.
+ */
 const countSlot = (network: Network, counts: Counts, slot: number, steps: Steps): number => {
   const { start, edgeClass, nodeOf, scratch } = network;
   const { used } = scratch;
@@ -312,7 +333,7 @@ const countSlot = (network: Network, counts: Counts, slot: number, steps: Steps)
   return sum;
 };
 
-/** Gives a slot up to `most` people whom no other slot holds, and answers how many. */
+/** Assigns up to `max` unassigned people to a slot, and returns how many were assigned. */
 const takeSpare = (
   network: Network,
   counts: Counts,
@@ -339,10 +360,10 @@ const takeSpare = (
   return taken;
 };
 
-/** What a chain costs before its first edge. */
+/** Fixed step cost of one augmenting-path search. */
 const AUGMENT = 20;
 
-/** One more place of a slot, by a shortest chain of slots that pass a person on; false when there is none. */
+/** Fills one more seat of a slot along a shortest augmenting path. Returns false if there is none. */
 const augment = (network: Network, counts: Counts, capacity: Counts, slot: number, steps: Steps): boolean => {
   const { start, edgeClass, edgeSlot, nodeOf, nodeStart, nodeEdges, need, scratch } = network;
   const { used, flow, queue, cameBy, tookFrom, seenNode } = scratch;
@@ -381,7 +402,10 @@ const augment = (network: Network, counts: Counts, capacity: Counts, slot: numbe
   return false;
 };
 
-/** Moves people along the chain: the last slot takes the spare one, and gives its own to the slot before. */
+/**
+ * Applies an augmenting path: the last slot takes the unassigned person, and each slot passes one of its
+ * people to the previous slot.
+ */
 const passOn = ({ edgeSlot, scratch }: Network, first: number, last: number, edge: number): void => {
   const { flow, cameBy, tookFrom } = scratch;
   flow[edge] = (flow[edge] ?? 0) + 1;

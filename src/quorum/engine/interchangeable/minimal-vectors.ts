@@ -4,43 +4,45 @@ import type { ClassAlternative, Classes } from './people.ts';
 import { noCounts } from './people.ts';
 import { findInAlternative } from './search.ts';
 
-/** Classes and how many of each, in turn: [class, count, class, count, …]. */
+/** A sparse vector of class counts: [class, count, class, count, …]. */
 export type Vector = readonly number[];
 
 export type VectorSearch = {
   readonly classes: Classes;
-  /** People who are there in any case, and who cost nothing. */
+  /** People who are always included, at no cost. */
   readonly base: Counts;
   /** People to choose from; none is in `base`. */
   readonly candidates: Counts;
   readonly steps: Steps;
-  /** Most vectors to find for one alternative. */
+  /** Maximum number of vectors to find for one alternative. */
   readonly most: number;
 };
 
 export type VectorsFound = {
   readonly vectors: readonly Vector[];
-  /** All of them were found. */
+  /** Whether all vectors were found. */
   readonly complete: boolean;
   /**
-   * With everyone in a class of their own: the first `most` in order of size and ids are among those found,
-   * even where there are more.
+   * If every class has one person: whether the result includes the first `most` vectors by size and ids, even
+   * if it is incomplete.
    */
   readonly hasFirst: boolean;
 };
 
 /**
- * The inclusion-minimal additions to `base`, out of `candidates`, with which some alternative is satisfied; as
- * vectors of classes, each of which stands for all the sets with so many people of each class. With an empty
- * base they are the minimal coalitions.
+ * Finds the inclusion-minimal additions to `base`, from `candidates`, that satisfy some alternative. Each is
+ * a class vector that represents all sets with those counts per class. With an empty base, they are the
+ * minimal coalitions.
  *
- * Alternatives that take fewer people come first, and each has its share of the steps: the sets of a larger one
- * mostly contain a smaller one's, and looking for others among them can take all there are.
+ * Alternatives that need fewer people are searched first, each with a share of the step budget. The sets of a
+ * larger alternative mostly contain those of a smaller one, so searching them for new minimal sets could use
+ * the whole budget.
  */
 export const findMinimalVectors = (search: VectorSearch): VectorsFound => {
   const found = new Map<string, Vector>();
   const sizes: number[] = [];
-  // Only what their order takes is kept of each: the states of thousands of alternatives would not fit.
+  // Keeps only each alternative's sort key, because the states of thousands of alternatives would not fit in
+  // memory.
   const starts = search.classes.alternatives
     .flatMap((alternative) => {
       const state = openState(search, alternative, found, sizes, search.steps);
@@ -50,7 +52,7 @@ export const findMinimalVectors = (search: VectorSearch): VectorsFound => {
   let complete = true;
   let hasFirst = true;
   starts.forEach(({ alternative, least }, at) => {
-    // What is left has only sets larger than the first ones, which have all been found.
+    // Enough smaller sets have been found, and this alternative can only add larger ones.
     if (sizes.filter((size) => size < least).length >= search.most) {
       complete = false;
       return;
@@ -67,7 +69,7 @@ export const findMinimalVectors = (search: VectorSearch): VectorsFound => {
   return { vectors: [...found.values()], complete, hasFirst };
 };
 
-/** The vector of counts. */
+/** Converts dense counts to a sparse vector. */
 export const toVector = (counts: Counts): Vector => {
   const vector: number[] = [];
   for (let own = 0; own < counts.length; own++) {
@@ -81,24 +83,24 @@ type State = {
   readonly search: VectorSearch;
   readonly alternative: ClassAlternative;
   /**
-   * What is chosen is a coalition (or its missing part) by itself, so that whoever adds nothing makes it not
-   * minimal. Not so with pairs over a base: a choice may make people of the base unusable.
+   * Whether every chosen person must fill a new seat for the choice to be minimal. False if there are both
+   * pairs and a base, because a choice may then exclude people of the base.
    */
   readonly isPlain: boolean;
   /** Classes to choose from, in order. */
   readonly order: readonly number[];
   readonly chosen: Counts;
-  /** Base and choice, less the people of the base whom the choice excludes. */
+  /** The base plus the choice, minus the people of the base that the choice excludes. */
   readonly present: Counts;
-  /** The same and everyone who may still be chosen. */
+  /** `present` plus everyone who can still be chosen. */
   readonly reachable: Counts;
-  /** Places that base and mandatory people fill, for a plain distinct alternative. */
+  /** Number of seats filled by the base and the mandatory people, for a plain distinct alternative. */
   readonly filledAtStart: number;
-  /** No addition for this alternative is smaller. */
+  /** Lower bound on the size of an addition for this alternative. */
   readonly least: number;
   /**
-   * All additions for it have that size, and come up in the order of their ids: those of distinct alternatives,
-   * which are the bases of a matroid.
+   * Whether all additions have size `least` and are generated in id order. This holds for plain distinct
+   * alternatives, whose additions are the bases of a matroid.
    */
   readonly hasOneSize: boolean;
   readonly steps: Steps;
@@ -108,7 +110,7 @@ type State = {
   cut: 'steps' | 'most' | undefined;
 };
 
-/** Where the search of one alternative begins; undefined when nothing can be added that would satisfy it. */
+/** Creates the initial search state of one alternative. Returns undefined if no addition can satisfy it. */
 const openState = (
   search: VectorSearch,
   alternative: ClassAlternative,
@@ -164,7 +166,10 @@ const openState = (
   };
 };
 
-/** Chooses how many of the class at `index`, most first, and goes on with the next; `added` have been so far. */
+/**
+ * Branches on how many people to take from the class at `index`, largest count first, then recurses to the
+ * next class. `added` is the number chosen so far.
+ */
 const choose = (state: State, index: number, added: number): void => {
   const { search, alternative, order, chosen, present, reachable, steps } = state;
   steps.left -= CHOICE;
@@ -186,13 +191,14 @@ const choose = (state: State, index: number, added: number): void => {
     reachable[own] = base + take;
     const excluded = take > 0 ? exclude(state, own) : [];
     const isUseful = take === 0 || (isNeeded(state, own, added + take) && !holdsOther(state));
-    // With everyone taken and nobody excluded, all that was reachable before still is.
+    // If the whole class is taken and nobody is excluded, `reachable` is unchanged and the flow check can be
+    // skipped.
     const isReachable =
       isUseful &&
       ((take === most && excluded.length === 0) || canFill(alternative.network, reachable, steps));
     if (isReachable) choose(state, index + 1, added + take);
     restore(state, excluded);
-    // Fewer of this class leave even less to fill the slots with, unless that brings back whom it excludes.
+    // Taking fewer from this class cannot help, unless that restores people whom it excludes.
     if (isUseful && !isReachable && excluded.length === 0) break;
   }
   chosen[own] = 0;
@@ -200,10 +206,13 @@ const choose = (state: State, index: number, added: number): void => {
   reachable[own] = base + most;
 };
 
-/** What a choice costs before its first flow. */
+/** Fixed step cost of one branch of the search. */
 const CHOICE = 10;
 
-/** Takes away whom a chosen class excludes; answers class, present and reachable counts for `restore`. */
+/**
+ * Removes the classes that conflict with a chosen class. Returns (class, present, reachable) triples for
+ * `restore`.
+ */
 const exclude = ({ alternative, present, reachable }: State, own: number): number[] => {
   const excluded: number[] = [];
   for (const other of alternative.conflicts?.[own] ?? []) {
@@ -232,7 +241,7 @@ const isComplete = (state: State, added: number): boolean => {
   return typeof found !== 'string';
 };
 
-/** Whether everyone chosen still fills a place that would otherwise be open. */
+/** Whether every chosen person still fills a seat that would otherwise be empty. */
 const isNeeded = (state: State, own: number, added: number): boolean => {
   const { alternative, isPlain, filledAtStart, present, steps } = state;
   const { network, distinct } = alternative;
@@ -242,7 +251,10 @@ const isNeeded = (state: State, own: number, added: number): boolean => {
   return countFilled(network, present, steps) === filledAtStart + added;
 };
 
-/** A cumulative alternative needs a class while one of its slots has no more than it asks for. */
+/**
+ * For a cumulative alternative, whether every chosen class is in a slot that has no more people than its
+ * minimum.
+ */
 const isNeededByCounts = (state: State, added: number): boolean => {
   const { alternative, chosen, present } = state;
   const { network, mandatory } = alternative;
@@ -262,8 +274,8 @@ const isNeededByCounts = (state: State, added: number): boolean => {
 };
 
 /**
- * Whether base and choice already satisfy another alternative and not yet this one, so that nothing more can
- * be minimal. What satisfies both is settled when it is complete.
+ * Whether the base plus the choice already satisfies another alternative but not this one, so that no
+ * extension can be minimal. A choice that satisfies both is checked when it is emitted.
  */
 const holdsOther = (state: State): boolean => {
   const { steps } = state;
@@ -277,7 +289,7 @@ const holdsOther = (state: State): boolean => {
   return holds && findInAlternative(classes, state.alternative, counts, steps) === 'none';
 };
 
-/** Everyone of the base, with whom another alternative has no quarrel, and the choice. */
+/** Returns the choice plus the whole base, including people whom only this alternative's pairs exclude. */
 const withBase = ({ search, chosen, steps }: State): Counts => {
   const counts = search.base.slice();
   for (let own = 0; own < counts.length; own++) counts[own] = (counts[own] ?? 0) + (chosen[own] ?? 0);
@@ -296,23 +308,23 @@ const emit = (state: State): void => {
   state.count += 1;
 };
 
-/** Whether base and choice satisfy no alternative any more once anyone chosen is gone. */
+/** Whether the choice is minimal: removing any chosen person leaves every alternative unsatisfied. */
 const isMinimal = (state: State): boolean => {
   const { steps } = state;
   const { classes } = state.search;
   const counts = withBase(state);
   for (const alternative of classes.alternatives) {
     const isOwn = alternative === state.alternative;
-    // A plain distinct choice was built of people who are all needed.
+    // A plain distinct choice is minimal for its own alternative by construction.
     if (isOwn && state.isPlain && alternative.distinct) continue;
-    // Most alternatives have nothing inside so few people; asking once spares asking for each person.
+    // So few people rarely satisfy another alternative, so one check up front saves one per person.
     if (!isOwn && findInAlternative(classes, alternative, counts, steps) === 'none') continue;
     for (let own = 0; own < counts.length; own++) {
       if (state.chosen[own] === 0) continue;
       counts[own] = (counts[own] ?? 0) - 1;
       const without = findInAlternative(classes, alternative, counts, steps);
       counts[own] = (counts[own] ?? 0) + 1;
-      // Not proven to be minimal, so the list is not proven to be complete without it.
+      // Minimality is unproven, so the vector is dropped and the list is marked as incomplete.
       if (without === 'unknown') state.cut = 'steps';
       if (without !== 'none') return false;
     }

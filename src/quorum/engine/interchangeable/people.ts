@@ -5,37 +5,40 @@ import type { Conflicts, Counts, Network, Scratch } from './flow-network.ts';
 import { newNetwork, newScratch } from './flow-network.ts';
 
 /**
- * People who stand in the same groups, pairs and lists, with the same state, are interchangeable: any of them
- * does where one does. They form a class, and sets of people become vectors of how many of each class, of
- * which there are far fewer.
+ * People grouped into equivalence classes. People with the same groups, pairs, lists and status are
+ * interchangeable, so a set of people can be represented by its count per class. There are far fewer such
+ * vectors than sets.
  */
 export type Classes = {
   /** Ranks by class, sorted; classes are in the order of their first rank. */
   readonly members: readonly (readonly number[])[];
   readonly alternatives: readonly ClassAlternative[];
-  /** By class, how many there are. */
+  /** Number of people in each class. */
   readonly everyone: Counts;
-  /** By class, how many of the ranks are in it. */
+  /** Counts how many of the given ranks are in each class. */
   readonly count: (ranks: readonly number[]) => Counts;
 };
 
-/** Nobody of any class. */
+/** Returns a count of zero for every class. */
 export const noCounts = (classes: number): Counts => new Array(classes).fill(0);
 
-/** An alternative that somebody could satisfy, over classes. */
+/** A satisfiable alternative, expressed over classes. */
 export type ClassAlternative = {
-  /** Its place among the alternatives of the problem. */
+  /** Index in the problem's list of alternatives. */
   readonly index: number;
   readonly distinct: boolean;
-  /** Classes of mandatory people: all of each are. */
+  /** Classes of mandatory people. Every member of such a class is mandatory. */
   readonly mandatory: readonly number[];
-  /** By class, the classes whose people cannot sign with its own; undefined when there are no pairs. */
+  /** For each class, the classes that may not sign together with it; undefined if there are no pairs. */
   readonly conflicts: Conflicts | undefined;
   /** Which classes fill which requirements; the excluded requester fills none. */
   readonly network: Network;
 };
 
-/** `apart` makes everyone a class of one: more vectors, but then their order is the order of the sets. */
+/**
+ * Groups people into classes. With `apart`, each person is a separate class, which gives more vectors but
+ * orders them like the sets.
+ */
 export const newClasses = (problem: Problem, apart = false): Classes => {
   const live: Live[] = [];
   problem.alternatives.forEach((alternative, index) => {
@@ -73,7 +76,10 @@ const isPossible = ({ possible, mandatory, excluded, notTogether }: Alternative)
   return true;
 };
 
-/** By rank, who is asked for by an alternative at all, and what tells one person from another, pairs aside. */
+/**
+ * Returns, by rank, whether any alternative uses the person, and the traits that distinguish them from
+ * others, apart from pairs.
+ */
 const traitsOf = (problem: Problem, live: readonly Live[]): { asked: boolean[]; traits: string[][] } => {
   const signed = new Set(problem.signed ?? []);
   const uncertain = new Set(problem.uncertain);
@@ -101,7 +107,9 @@ const traitsOf = (problem: Problem, live: readonly Live[]): { asked: boolean[]; 
   return { asked, traits };
 };
 
-/** By rank, the first rank with the same traits; nobody for people who are not asked for. */
+/**
+ * Maps each rank to the first rank with the same traits, or to `NOBODY` if no alternative uses the person.
+ */
 const partition = (asked: readonly boolean[], traits: readonly string[][]): number[] => {
   const firstByTraits = new Map<string, number>();
   return traits.map((own, rank) => {
@@ -113,7 +121,7 @@ const partition = (asked: readonly boolean[], traits: readonly string[][]): numb
   });
 };
 
-/** Tells people of one class apart who may not sign with the same people. Those on their own need no look. */
+/** Splits classes whose members have different `notTogether` partners. Single-person classes are skipped. */
 const splitByPairs = (own: number[], notTogether: ArrayLike<number>): void => {
   if (notTogether.length === 0) return;
   const sizes = new Map<number, number>();
@@ -137,7 +145,10 @@ const splitByPairs = (own: number[], notTogether: ArrayLike<number>): void => {
   }
 };
 
-/** In place: with hundreds of thousands of pairs a copy of each list would be felt. */
+/**
+ * Sorts and deduplicates in place, since copying each list would be costly with hundreds of thousands of
+ * pairs.
+ */
 const sortedUnique = (ranks: number[]): number[] => {
   ranks.sort((a, b) => a - b);
   let kept = 0;
@@ -192,7 +203,10 @@ const toClasses = (
   };
 };
 
-/** Requirements of the same group: with different people for each, they add up; else the larger has the other. */
+/**
+ * Merges requirements on the same group: with distinct counting their minimums add up, otherwise the larger
+ * one applies.
+ */
 const mergeSlots = ({ requires, distinct }: Alternative): { ranks: readonly number[]; need: number }[] => {
   const needByGroup = new Map<readonly number[], number>();
   for (const { members, need } of requires) {
@@ -212,7 +226,7 @@ const conflictsOf = (
   for (let i = 0; i < notTogether.length; i += 2) {
     const a = classAt(notTogether[i] ?? 0);
     const b = classAt(notTogether[i + 1] ?? 0);
-    // A pair with somebody nobody asks for can never be inside a minimal set.
+    // A pair that includes a person whom no alternative uses can never be in a minimal set.
     if (a === NOBODY || b === NOBODY) continue;
     addTo(paired, a, b);
     addTo(paired, b, a);
@@ -226,7 +240,10 @@ const conflictsOf = (
   return conflicts;
 };
 
-/** Most people are in no pair, and there may be thousands of alternatives: a list is made for who needs one. */
+/**
+ * Appends to a class's conflict list, created lazily because most people are in no pair and there may be
+ * thousands of alternatives.
+ */
 const addTo = (lists: number[][], own: number, other: number): void => {
   const list = lists[own];
   if (list) list.push(other);

@@ -3,12 +3,15 @@ import { canFill, filledBy } from './flow-network.ts';
 import type { ClassAlternative, Classes } from './people.ts';
 import { noCounts } from './people.ts';
 
-/** A set of people, as counts, that satisfies an alternative; 'none' when it is proven that there is no such set. */
+/**
+ * A search result: the counts of a satisfying set, 'none' if there is provably none, or 'unknown' if the step
+ * budget ran out.
+ */
 export type Found = Counts | 'none' | 'unknown';
 
 /**
- * Looks for a set inside `counts` that satisfies one of the alternatives. 'unknown' only for those with pairs,
- * each of which may use its share of the steps: a hard one does not hide that the next is easy.
+ * Searches `counts` for a set that satisfies any alternative. Only alternatives with pairs can give
+ * 'unknown'. Each gets a share of the step budget, so that a hard one cannot starve an easy one.
  */
 export const findSatisfying = (classes: Classes, counts: Counts, steps: Steps): Found => {
   let isOpen = false;
@@ -25,7 +28,7 @@ export const findSatisfying = (classes: Classes, counts: Counts, steps: Steps): 
   return isOpen ? 'unknown' : 'none';
 };
 
-/** The same for one alternative. */
+/** Searches `counts` for a set that satisfies one alternative. */
 export const findInAlternative = (
   classes: Classes,
   alternative: ClassAlternative,
@@ -41,14 +44,15 @@ export const findInAlternative = (
   return searchPairFree(classes, alternative, open, steps);
 };
 
-/** Empties the classes that may not sign with this one. */
+/** Sets the counts of the classes that conflict with this one to zero. */
 const dropConflicting = ({ conflicts }: ClassAlternative, own: number, counts: Counts): void => {
   for (const other of conflicts?.[own] ?? []) counts[other] = 0;
 };
 
 /**
- * Branches on a person (class) of a pair that the relaxed solution would take: either with it and without all
- * that it excludes, or without it. Each branch must still fill all slots with at most one of each clique.
+ * Searches for a set without conflicting pairs, by branch and bound. It branches on a conflicting class of
+ * the relaxed solution: either keep it and drop its conflicts, or drop it. Each branch must still fill all
+ * slots with at most one class per clique.
  */
 const searchPairFree = (
   classes: Classes,
@@ -67,13 +71,16 @@ const searchPairFree = (
     const without = open.slice();
     without[clash] = 0;
     dropConflicting(alternative, clash, open);
-    // The branch with the person is looked at first: it settles more.
+    // The branch that keeps the class is explored first, because it eliminates more conflicts.
     stack.push(without, open);
   }
   return 'none';
 };
 
-/** The class with the most conflicts still open, among those taken that clash; undefined when none does. */
+/**
+ * Among the taken classes that conflict, returns the one with the most remaining conflicts, or undefined if
+ * none conflicts.
+ */
 const worstClash = (
   { conflicts }: ClassAlternative,
   taken: Counts,
@@ -98,7 +105,10 @@ const worstClash = (
   return worst;
 };
 
-/** A satisfying choice out of `counts`, which fill every slot: the last flow's, or each slot's first people. */
+/**
+ * Picks people from `counts`, which must fill every slot: those of the last flow, or the first people of each
+ * slot.
+ */
 const takenFrom = (classes: Classes, alternative: ClassAlternative, counts: Counts): Counts => {
   const { network, mandatory } = alternative;
   const taken =
@@ -118,7 +128,7 @@ const takenBySlot = ({ network, conflicts }: ClassAlternative, counts: Counts): 
     const [from, to] = [start[slot] ?? 0, start[slot + 1] ?? 0];
     for (let edge = from; edge < to; edge++)
       sums[slot] = (sums[slot] ?? 0) + (taken[edgeClass[edge] ?? 0] ?? 0);
-    // First the people whom nobody taken excludes; only when they are too few, anyone.
+    // Prefers people who conflict with nobody already taken, and uses others only if those are too few.
     for (const anyone of [false, true]) {
       for (let edge = from; edge < to && (sums[slot] ?? 0) < (need[slot] ?? 0); edge++) {
         const own = edgeClass[edge] ?? 0;
@@ -135,8 +145,8 @@ const takenBySlot = ({ network, conflicts }: ClassAlternative, counts: Counts): 
 };
 
 /**
- * An addition to `base` out of `candidates` with which one of the alternatives is satisfied; undefined when none
- * was found. It is minimal, over all alternatives, unless it used the steps up.
+ * Finds an addition to `base`, from `candidates`, that satisfies one of the alternatives, or returns
+ * undefined. It is minimal over all alternatives unless the step budget ran out.
  */
 export const findAddition = (
   classes: Classes,
@@ -148,10 +158,11 @@ export const findAddition = (
   const reduce = (addition: Counts, find: (counts: Counts) => Found): Counts | undefined => {
     const found = find(addCounts(base, addition));
     if (typeof found === 'string') return undefined;
-    // People of a class are alike, so those of the base are taken first.
+    // People of a class are interchangeable, so those in the base are used first.
     return found.map((count, own) => Math.max(0, count - (base[own] ?? 0)));
   };
-  // Within one alternative first, which is much less work than asking all of them about so many people.
+  // Shrinks within one alternative first, which is much cheaper than checking all alternatives against a
+  // large set.
   for (const alternative of alternatives) {
     const within = (counts: Counts): Found => findInAlternative(classes, alternative, counts, steps);
     const found = reduce(candidates, within);
@@ -164,7 +175,9 @@ export const findAddition = (
   return undefined;
 };
 
-/** Takes one after the other away while what is left still does, from the last class down. */
+/**
+ * Removes one person at a time, from the last class down, as long as the rest still satisfies an alternative.
+ */
 const shrink = (addition: Counts, reduce: (less: Counts) => Counts | undefined): Counts => {
   let current = addition;
   for (let own = current.length - 1; own >= 0; own--) {
@@ -179,5 +192,5 @@ const shrink = (addition: Counts, reduce: (less: Counts) => Counts | undefined):
   return current;
 };
 
-/** How many of each class there are in both together. */
+/** Adds two count vectors class by class. */
 const addCounts = (a: Counts, b: Counts): Counts => a.map((count, own) => count + (b[own] ?? 0));

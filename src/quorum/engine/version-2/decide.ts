@@ -19,14 +19,17 @@ import { arrange, candidatesOf, isUsable, prohibitionOf, readRequirement } from 
 import type { Standing } from './standing.ts';
 import { assess, describeMembership, instrumentStatus, NOTHING_REPAIRED, statusOf } from './standing.ts';
 
-/** Written into every decision of a case of version 2; it changes when any input would get another output. */
+/**
+ * The engine version written into every version 2 decision. It must change if any input would get a different
+ * output.
+ */
 const ENGINE_VERSION = '2';
 
 const STRICT: Reading = { people: false, facts: false, repaired: NOTHING_REPAIRED };
 
 /**
- * Decides a case of version 2, by `docs/quorum-contract.md`. Its constructs become places that natural people fill,
- * which the search of version 1 then goes through.
+ * Decides a version 2 case, as specified in `docs/quorum-contract.md`. Its constructs are reduced to slots
+ * filled by natural persons, which the version 1 search then solves.
  */
 export const decideVersion2 = (input: QuorumInput): Omit<QuorumOutput, 'inputHash'> => {
   const standing = assess(input);
@@ -104,7 +107,7 @@ const search = (standing: Standing, ranks: Ranks, arranged: Arranged): Findings 
 const strictAnswer = ({ byEligible }: Findings, { isWhole }: Arranged): SearchResult =>
   byEligible === 'no' && !isWhole ? 'unknown' : byEligible;
 
-/** What the prohibitions of a party, or of a company, come to. */
+/** Returns the verdict reasons that result from the forbidding rules of the party or of a company. */
 const restrictionsOf = (standing: Standing, party: string | undefined): VerdictReason[] => {
   const states = standing.rules
     .filter((rule) => rule.for === party && rule.effect === 'forbid')
@@ -127,7 +130,8 @@ const openReasons = (
   const candidates = candidatesOf(standing, party);
   const isWith = (people: boolean, facts: boolean): SearchResult =>
     firstCoalition(standing, ranks, candidates, { people, facts, repaired: NOTHING_REPAIRED }).answer;
-  // Where nothing is uncertain, or no fact is missing, that kindness changes nothing.
+  // The optimistic search is skipped if no person is uncertain and no fact is missing, since it would give
+  // the same result.
   const [hasDoubts, hasOpenFacts] = [isUncertain(standing), isAnyFactOpen(standing)];
   const kindest = hasDoubts || hasOpenFacts ? isWith(hasDoubts, hasOpenFacts) : 'no';
   const isMixed = hasDoubts && hasOpenFacts && kindest !== 'no';
@@ -185,7 +189,9 @@ const verdictOfCompany = (standing: Standing, ranks: Ranks, company: string): Ve
   return conclude([], answer, answer === 'yes' ? [] : openReasons(standing, ranks, company, answer));
 };
 
-/** Memberships that do not count, or not in full, of a case of version 2 or one brought to it. */
+/**
+ * Returns the memberships that do not count, or not fully, in a version 2 case or one converted to version 2.
+ */
 export const membershipsOf = (input: QuorumInput): MembershipResult[] => describeMemberships(assess(input));
 
 const describeMemberships = (standing: Standing): MembershipResult[] =>
@@ -199,7 +205,7 @@ const describeMemberships = (standing: Standing): MembershipResult[] =>
 
 type Examined = { readonly satisfied: boolean; readonly satisfiedButForPairs: boolean };
 
-/** What was found of an alternative, in whichever of its forms. */
+/** Combines the findings of all expansions of one alternative. */
 const examined = ({ alternatives }: Findings, { origin }: Arranged, index: number): Examined => {
   const own = alternatives.filter((_, at) => origin[at] === index);
   return {

@@ -6,18 +6,25 @@ import type { Candidate } from './slots.ts';
 import type { Impediment, MembershipStanding, Standing } from './standing.ts';
 import { findMembership, NO_REPAIR } from './standing.ts';
 
-/** People, memberships and facts beyond which not every set of repairs is tried, but one way is looked for. */
+/**
+ * Maximum number of people, memberships and facts for which all repair sets are tried. Above it, only one set
+ * is searched for.
+ */
 const MOST_UNITS = 10;
 
-/** People times alternatives that all tries together may look at: sets are tried by the thousand only in small cases. */
+/**
+ * Work budget of all attempts together, in people × alternatives, so that only small cases try thousands of
+ * repair sets.
+ */
 const MOST_WORK = 500_000;
 
-/** Places of repairs, in order. */
+/** A set of repairs, as sorted indexes into `Standing.repairs`. */
 type Repairs = readonly number[];
 
 /**
- * The smallest sets of repairs after which there is a coalition. What holds back one person or one membership is
- * only of use when all of it is repaired, so that sets of these units are tried, the fewest repairs first.
+ * Finds the smallest sets of repairs that lead to a coalition. A person or membership helps only if all of
+ * its impediments are repaired, so its repairs form one unit. Unions of units are tried, fewest repairs
+ * first.
  */
 export const findNearest = (
   standing: Standing,
@@ -55,7 +62,7 @@ export const findNearest = (
   };
 };
 
-/** From all repairs to as few as still do, by leaving out ever smaller parts. */
+/** Minimises the set of repairs by removing ever smaller chunks (delta debugging). */
 const oneWay = (
   units: readonly Repairs[],
   coalitionAfter: (repairs: Repairs) => readonly string[] | undefined,
@@ -74,7 +81,7 @@ const oneWay = (
 
 const union = (units: readonly Repairs[]): Repairs => [...new Set(units.flat())].sort((a, b) => a - b);
 
-/** Every union of units, each once: by how many repairs, then by their places. */
+/** Returns every distinct union of units, sorted by number of repairs and then by their indexes. */
 const unionsOf = (units: readonly Repairs[]): Repairs[] => {
   const unions = new Map<string, Repairs>();
   const add = (from: number, repairs: Repairs): void => {
@@ -90,7 +97,7 @@ const compare = (a: Repairs, b: Repairs): number => {
   return (a[at] ?? 0) - (b[at] ?? 0);
 };
 
-/** What could matter to the alternatives, companies behind them included. */
+/** Returns the repair units that could affect the alternatives, including those of representing companies. */
 const unitsOf = (standing: Standing, candidates: readonly Candidate[]): Repairs[] => {
   const groups = new Set<string>();
   const people = new Set<string>();
@@ -124,7 +131,10 @@ const unitsOf = (standing: Standing, candidates: readonly Candidate[]): Repairs[
 const repairsOf = (hindrances: readonly Impediment<unknown>[]): number[] =>
   hindrances.map(({ repair }) => repair);
 
-/** Those of the instrument and of all it depends on; undefined when one of them is still to begin. */
+/**
+ * Returns the repairs of a membership and of all memberships that it depends on, or undefined if one of them
+ * has not begun.
+ */
 const repairsOfMembership = (
   standing: Standing,
   { term, termRepair, source, hindrances }: MembershipStanding,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { decideByBruteForce2 } from '../../../../test/quorum/brute-force-2.ts';
 import { compareDeciders } from '../../../../test/quorum/compare-2.ts';
 import { decide } from '../engine.ts';
-// With twenty times as many cases of version 1.
+// Also runs random-cases.test.ts, with twenty times as many version 1 cases.
 import './random-cases.test.ts';
 
 it.each(Array.from({ length: 10 }, (_, part) => 1_000_000 + part * 500))(

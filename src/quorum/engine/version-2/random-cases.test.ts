@@ -10,7 +10,10 @@ import type { QuorumInput, QuorumOutput } from '../../contract.ts';
 import { decide } from '../engine.ts';
 import { toVersion2 } from './upgrade.ts';
 
-/** What these 100 cases must meet at least: agreement says nothing about what never comes up. */
+/**
+ * Minimum number of times that each outcome must occur in the 100 cases, since agreement proves nothing about
+ * outcomes that never occur.
+ */
 const LEAST: readonly (readonly [string, number])[] = [
   ['quorum', 13],
   ['no_quorum', 50],
@@ -35,7 +38,7 @@ const LEAST: readonly (readonly [string, number])[] = [
 
 describe('version 2', () => {
   it('agrees with trying everything', () => {
-    // Canonical JSON refuses what JSON cannot carry, such as a member that is undefined.
+    // Canonical JSON rejects values that JSON cannot represent, such as an undefined property.
     const decideAsText = (input: QuorumInput): QuorumOutput => JSON.parse(canonicalJson(decide(input)));
     const { disagreements, tally } = compareDeciders([250, 350], decideAsText, decideByBruteForce2);
     expect(disagreements.slice(0, 3)).toEqual([]);

@@ -7,7 +7,7 @@ import { arrange, isUsable } from './slots.ts';
 import type { Standing } from './standing.ts';
 import { statusOf } from './standing.ts';
 
-/** Natural people by rank, which is their order by id. */
+/** The natural persons, ranked by id. */
 export type Ranks = { readonly ids: readonly string[]; readonly rankOf: ReadonlyMap<string, number> };
 
 export const rankPeople = ({ people }: QuorumInput): Ranks => {
@@ -18,13 +18,13 @@ export const rankPeople = ({ people }: QuorumInput): Ranks => {
   return { ids, rankOf: new Map(ids.map((id, rank) => [id, rank])) };
 };
 
-/** Ranks of the natural people who may sign in a reading. */
+/** Returns the ranks of the natural persons who may sign under the assumptions of a reading. */
 const signersIn = ({ people }: Standing, { ids }: Ranks, reading: Reading): number[] =>
   ids.flatMap((id, rank) =>
     isUsable(statusOf(people.get(id)?.hindrances ?? [], reading.repaired), reading) ? [rank] : [],
   );
 
-/** The problem of a reading, for the search that version 1 has too. */
+/** Builds the problem of a reading for the search shared with version 1. */
 export const toProblem = (
   standing: Standing,
   ranks: Ranks,
@@ -40,7 +40,10 @@ export const toProblem = (
   limit: 1,
 });
 
-/** The first coalition of a reading; without one, whether that is proven. */
+/**
+ * Returns the first coalition under a reading. If there is none, `answer` is 'no' when that is proven and
+ * 'unknown' otherwise.
+ */
 export const firstCoalition = (
   standing: Standing,
   ranks: Ranks,

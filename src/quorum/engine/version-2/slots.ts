@@ -6,21 +6,25 @@ import { instrumentStatus, statusOf } from './standing.ts';
 import type { Budget, Slot } from './weights.ts';
 import { weightCombinations } from './weights.ts';
 
-/** What is read kindly (see the contract, "Who satisfies it"), and which repairs count as done. */
+/**
+ * The assumptions of a search: whether uncertain people and missing facts are treated optimistically (see the
+ * contract, "Who satisfies it"), and which repairs count as done.
+ */
 export type Reading = { readonly people: boolean; readonly facts: boolean; readonly repaired: Repaired };
 
 /**
- * The alternatives of a party as places for natural people: what the search knows. An alternative with weights or
- * companies becomes several, any of which is enough; `origin` says which one each was.
+ * A party's alternatives reduced to slots for natural persons, the form that the search accepts. An
+ * alternative with weights or companies expands into several, any of which suffices; `origin` maps each back
+ * to its original.
  */
 export type Arranged = {
   readonly places: readonly Places[];
   readonly origin: readonly number[];
-  /** False where there are too many ways: what was not found may still be there. */
+  /** False if the expansion was truncated, so a coalition may exist even if none is found. */
   readonly isWhole: boolean;
 };
 
-/** Ways that one reading may look at, companies and weights multiplied. */
+/** Maximum number of expansions, over companies and weights combined, for one reading. */
 const MOST_WAYS = 5_000;
 
 /** A complete, permitting rule's alternative. */
@@ -33,7 +37,10 @@ export const candidatesOf = ({ rules }: Standing, party: string | undefined): Ca
       : [],
   );
 
-/** How a rule that forbids stands: lifted by facts, in force, not read, or open until a fact is on record. */
+/**
+ * Returns the state of a forbidding rule: lifted by facts, in force, unread, or open until a fact is on
+ * record.
+ */
 export const prohibitionOf = (
   standing: Standing,
   { unless = [], coverage }: Rule,
@@ -51,11 +58,14 @@ const factHolds = ({ facts }: Standing, id: string, reading: Reading): boolean |
   return known.fact.holds ?? (reading.facts || reading.repaired.has(known.repair) ? true : null);
 };
 
-/** Whether somebody may fill a place in a reading, by themselves. */
+/** Whether a person or membership with this status can fill a slot under a reading. */
 export const isUsable = (status: 'eligible' | 'uncertain' | 'blocked', reading: Reading): boolean =>
   status === 'eligible' || (status === 'uncertain' && reading.people);
 
-/** The registered members over whom a requirement is read, and how many people, or how much weight, it needs. */
+/**
+ * Returns the registered members that a requirement counts, and the number of people or the weight that it
+ * needs.
+ */
 export const readRequirement = (
   standing: Standing,
   { group, min, by }: Requirement,
@@ -77,7 +87,7 @@ type Draft = {
   readonly mandatory: readonly string[];
   readonly notTogether: readonly string[];
   readonly excludesRequester: boolean;
-  /** Companies that sign already: none does twice. */
+  /** Companies already used as signers, so that none signs twice. */
   readonly signing: readonly string[];
 };
 
@@ -92,7 +102,7 @@ type Context = {
   readonly waysOf: Map<string, readonly Draft[]>;
 };
 
-/** @param rankOf the rank of each natural person. */
+/** Expands alternatives into slots for natural persons. @param rankOf the rank of each natural person. */
 export const arrange = (
   standing: Standing,
   candidates: readonly Candidate[],
@@ -141,7 +151,7 @@ export const arrange = (
   return { places, origin, isWhole: budget.left > 0 };
 };
 
-/** The ways to fill an alternative, companies still among the members; none where it cannot be. */
+/** Returns the ways to fill an alternative, with companies not yet resolved. Empty if it cannot be filled. */
 const begin = (context: Context, alternative: Alternative): Draft[] => {
   const { standing, reading, budget, usable } = context;
   const { needs = [], mandatory = [], mandatoryCounts = false, requires = [] } = alternative;
@@ -174,7 +184,10 @@ const begin = (context: Context, alternative: Alternative): Draft[] => {
   }));
 };
 
-/** Each company either fills the place where it stands, with people of its own behind it, or does not. */
+/**
+ * Resolves the companies in a draft. Each one either fills its seat, adding the slots of its own
+ * representatives, or is left out.
+ */
 const resolveCompanies = (context: Context, first: Draft): Draft[] => {
   const resolved: Draft[] = [];
   const open = [first];
@@ -213,7 +226,10 @@ const join = (draft: Draft, way: Draft, company: string): Draft => {
   };
 };
 
-/** How a company may sign. Read kindly, a rule that nobody could read lets it sign with nobody behind it. */
+/**
+ * Returns the ways in which a company can sign. In an optimistic reading, an unread rule lets it sign without
+ * any representative.
+ */
 const waysOf = (context: Context, company: string): readonly Draft[] => {
   const known = context.waysOf.get(company);
   if (known) return known;

@@ -18,8 +18,8 @@ import { isInside, newDates } from '../prepare.ts';
 import { amountOf, isAbout, isForAct } from '../rule-scope.ts';
 
 /**
- * How everyone and everything of a case stands at its instant, for its act. Each thing that holds somebody back
- * has a repair, known by its place in `repairs`; the same case can be looked at with any of them done.
+ * The status of every person, membership, fact and rule of a case, for its act and instant. Each impediment
+ * has a repair, identified by its index in `repairs`, so the case can be evaluated with any of them applied.
  */
 export type Standing = {
   readonly input: QuorumInput;
@@ -30,12 +30,12 @@ export type Standing = {
   readonly facts: ReadonlyMap<string, { readonly fact: Fact; readonly repair: number }>;
   /** Rules that apply to the act, prohibitions that are lifted included. */
   readonly rules: readonly Rule[];
-  /** All possible ones, in the contract's order. */
+  /** All possible repairs, in the contract's order. */
   readonly repairs: readonly (Repair | RecordFact)[];
   readonly stableUntil: string | null;
 };
 
-/** A document that shows that a fact holds. */
+/** A repair that consists of documenting that a fact holds. */
 export type RecordFact = { readonly fact: string };
 
 /** Something that blocks a person or a membership, and what would remove it. */
@@ -55,7 +55,7 @@ export type MembershipStanding = {
   readonly person: string;
   readonly weight: number;
   readonly term: 'current' | 'extended' | 'unconfirmed' | 'ended' | 'not_begun';
-  /** Renews or confirms the term; `NO_REPAIR` where nothing does. */
+  /** Index of the repair that renews or confirms the term; `NO_REPAIR` if there is none. */
   readonly termRepair: number;
   readonly source: Membership['source'];
   readonly hindrances: readonly Impediment<ReservationReason>[];
@@ -63,10 +63,10 @@ export type MembershipStanding = {
 
 export const NO_REPAIR = -1;
 
-/** Which repairs count as done, by their place. */
+/** The set of repairs that count as done, by index. */
 export type Repaired = { readonly has: (repair: number) => boolean };
 
-/** @throws TypeError for an input that did not pass `parseInput`. */
+/** Computes the standing of a case. @throws TypeError for an input that did not pass `parseInput`. */
 export const assess = (input: QuorumInput): Standing => {
   const at = instantOf(input.at);
   const dates = newDates(at);
@@ -80,7 +80,7 @@ export const assess = (input: QuorumInput): Standing => {
     repairOf: (reservation: number) => R,
   ): Impediment<ReservationReason>[] =>
     (reservations ?? []).flatMap((one, reservation) => {
-      // Read in any case: a date that does not matter now may begin or end something later.
+      // Always parsed, because even a date that does not affect this act counts towards `stableUntil`.
       const span = one.kind === 'validity' ? dates.span(one) : undefined;
       const status = isForAct(one, act) ? effectOf(one, span, at, amount) : undefined;
       return status
@@ -198,7 +198,7 @@ const operatorHindrances = (
   return hindrances;
 };
 
-/** The memberships of each person, people in the order of their first. */
+/** Groups memberships by person, in order of first appearance. */
 const byPerson = (members: readonly Membership[]): [string, Membership[]][] => {
   const known = new Map<string, Membership[]>();
   for (const member of members) {
@@ -209,7 +209,10 @@ const byPerson = (members: readonly Membership[]): [string, Membership[]][] => {
   return [...known];
 };
 
-/** The membership that counts at an instant, or the one that ended last; none where all are still to begin. */
+/**
+ * Returns the membership that is current at an instant, or else the one that ended last. There is none if all
+ * start in the future.
+ */
 const currentOf = (
   members: readonly Membership[],
   read: (one: { from?: string | null; to?: string | null }) => Span,
@@ -243,7 +246,7 @@ const worse = (one: PersonStatus, other: PersonStatus): PersonStatus =>
       ? 'uncertain'
       : 'eligible';
 
-/** The worst of what still holds somebody back. */
+/** Returns the worst status among the impediments that are not repaired. */
 export const statusOf = (hindrances: readonly Impediment<unknown>[], repaired: Repaired): PersonStatus => {
   let status: PersonStatus = 'eligible';
   for (const one of hindrances) if (!repaired.has(one.repair)) status = worse(status, one.status);
@@ -256,7 +259,10 @@ export const findMembership = (
   person: string,
 ): MembershipStanding | undefined => groups.get(group)?.find((one) => one.person === person);
 
-/** Whether a membership counts as registered, and in which state its instrument is; undefined: not registered. */
+/**
+ * Returns the status of a membership, including those that it depends on, or undefined if it does not count
+ * as registered.
+ */
 export const instrumentStatus = (
   standing: Pick<Standing, 'groups'>,
   membership: MembershipStanding,
@@ -275,7 +281,9 @@ export const instrumentStatus = (
   return above && worse(own, above);
 };
 
-/** Why a membership does not count, or not in full; its status for the act with everything as it is. */
+/**
+ * Returns a membership's status for the act without any repairs, and the reasons why it does not count fully.
+ */
 export const describeMembership = (
   standing: Pick<Standing, 'groups'>,
   membership: MembershipStanding,

@@ -1,8 +1,8 @@
 import type { QuorumInput } from '../../contract.ts';
 
 /**
- * A case of version 1 as one of version 2 with the same verdict and the same coalitions; but a forbidden act has none
- * there. What version 2 says besides (memberships that ended, repairs that renew them) is then known of it too.
+ * Converts a version 1 case to version 2, which also reports ended memberships and renewal repairs. The
+ * verdict and coalitions stay the same, except that a forbidden act has no coalitions in version 2.
  */
 export const toVersion2 = (input: QuorumInput): QuorumInput =>
   input.version === 2

@@ -1,7 +1,7 @@
-/** Places to fill, each by one of the same people. */
+/** A requirement for `need` people out of `members`. */
 export type Slot = { readonly members: readonly string[]; readonly need: number };
 
-/** What is left of the ways that one decision may look at. */
+/** The remaining number of expansions that a decision may examine. */
 export type Budget = { left: number };
 
 /**
@@ -20,7 +20,8 @@ export const weightCombinations = (
     if (same) same.push(person);
     else byWeight.set(weight, [person]);
   }
-  // From heavy to light: whoever comes last is the lightest, and if the others do not suffice, nobody is to spare.
+  // Sorted from heaviest to lightest: the last person added is then the lightest, so if the others do not
+  // reach `need`, the combination is minimal.
   const classes = [...byWeight].sort(([a], [b]) => b - a);
   const weightFrom = classes.map((_, from) =>
     classes.slice(from).reduce((sum, [weight, people]) => sum + weight * people.length, 0),
