@@ -72,11 +72,11 @@ INSERT INTO dbo.Conta VALUES (1, 922337203685477.5807, '2026-12-17 10:00:00.500 
 
 afterAll(() => fixture.close());
 
-it('refuses files in which NULL is a word', async () => {
+it('rejects DMS files in which the NULL marker could also be a string value', async () => {
   await expect(fixture.migrate('adopt', fixture.plan, '--dms', dms)).rejects.toThrow('surname NULL');
 });
 
-it("loads DMS's files and what has changed since, and the next run mends what they had lost", async () => {
+it('loads the full-load and change files of DMS, and the next run repairs truncated values', async () => {
   expect(await fixture.migrate('adopt', fixture.plan, '--dms', dms, '--dms-null', '\\N')).toEqual({
     tables: 2,
     rows: 5,
@@ -109,7 +109,7 @@ it('refuses a location without files of any table, and changes nothing', async (
   expect(await fixture.migrate('status', 'pessoas')).toMatchObject({ state: 'proven' });
 });
 
-it('keeps the rows of a table without a full load, and names it', async () => {
+it('keeps the rows of a table that has no full load, and names the table in a warning', async () => {
   const args = ['migrate', 'adopt', fixture.plan, '--dms', dms, '--dms-null', '\\N', '--json'];
   await fixture.migrate('run', fixture.plan);
   for (const file of ['LOAD00000001.parquet', '20261224-1134010000.parquet']) {

@@ -4,7 +4,7 @@ import { changeSource, openCrashFixture, rowsOfBoth, runAndDie } from '../../tes
 import { readJournal } from './copy/journal.ts';
 
 describe.each([{ isTracked: false }, { isTracked: true }])('with change tracking: $isTracked', (tracking) => {
-  it('ends with the same rows, wherever it is killed and whatever changes meanwhile', async () => {
+  it('leaves the target equal to the source when the copy is killed and the source changes between runs', async () => {
     const fixture = await openCrashFixture({ ...tracking, rows: 1_000 });
     const chance = random(tracking.isTracked ? 1 : 2);
     try {
@@ -21,7 +21,7 @@ describe.each([{ isTracked: false }, { isTracked: true }])('with change tracking
   });
 });
 
-it('splits the last range once new rows have outgrown it, even if it is killed meanwhile', async () => {
+it('splits the last range once new rows have outgrown it, even if the copy is killed meanwhile', async () => {
   const fixture = await openCrashFixture({ isTracked: true, rows: 10 });
   try {
     await runAndDie(fixture, Number.POSITIVE_INFINITY);

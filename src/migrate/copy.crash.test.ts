@@ -3,7 +3,7 @@ import { random } from '../../test/crash/dying.ts';
 import { changeSource, openCrashFixture, rowsOfBoth, runAndDie } from '../../test/crash/migration.ts';
 import { rollBack } from './switch/rollback.ts';
 
-it('has a way back, however much the target has taken since the switch', async () => {
+it('builds the rollback script when 130,000 rows were written to the target after the switch', async () => {
   const fixture = await openCrashFixture();
   try {
     await runAndDie(fixture, Number.POSITIVE_INFINITY);
@@ -19,7 +19,7 @@ it('has a way back, however much the target has taken since the switch', async (
 });
 
 it.concurrent.each(Array.from({ length: 200 }, (_, seed) => seed + 1))(
-  'seed %i ends with the same rows',
+  'leaves the target equal to the source after random kills and changes (seed %i)',
   async (seed) => {
     const chance = random(seed);
     const fixture = await openCrashFixture({ isTracked: chance() < 0.5 });

@@ -48,8 +48,8 @@ const credits = async (): Promise<unknown[]> => {
   return rows.map(({ id, credito }) => [id, credito]);
 };
 
-describe('a move', () => {
-  it('is proven, with its views, keys and identities', async () => {
+describe('a migration', () => {
+  it('certifies the tables, views, keys and identities', async () => {
     const { certificate } = await fixture.migrate<Validated>('validate', fixture.plan);
     expect(certificate.tables.map(({ source, rows }) => [source, rows])).toEqual([
       ['dbo.Cota', 3],
@@ -65,7 +65,7 @@ describe('a move', () => {
     expect(certificate.identities).toEqual([{ column: 'vendas.cota.id', next: '25' }]);
   });
 
-  it('takes what has changed since, by change tracking and by hashes', async () => {
+  it('copies later changes, found by change tracking or by range hashes', async () => {
     await fixture.server.pool.query(`UPDATE dbo.cota SET credito = credito + 0.0001 WHERE id = 15`);
     await fixture.server.pool.query(`INSERT INTO dbo.cota (grupo, credito) VALUES ('G2', 7)`);
     await fixture.server.pool.query(`UPDATE dbo.grupo SET prazo = 61 WHERE codigo = 'G1'`);
@@ -82,7 +82,7 @@ describe('a move', () => {
     expect(rows).toEqual([{ prazo: 61, percentual_mensal: '1.9180' }]);
   });
 
-  it('reads a table again whose changes the source has forgotten', async () => {
+  it('reads a table again if its tracked changes have expired in the source', async () => {
     await fixture.server.pool.query('ALTER TABLE dbo.cota DISABLE TRIGGER track');
     await fixture.server.pool.query('UPDATE dbo.cota SET credito = 8 WHERE id = 25');
     await fixture.server.pool.query(
@@ -92,7 +92,7 @@ describe('a move', () => {
     expect((await credits()).at(-1)).toEqual([25, '8.0000']);
   });
 
-  it('finds one value that was changed by 0.0001, and signs nothing', async () => {
+  it('detects a single value that differs by 0.0001, and signs no certificate', async () => {
     await fixture.target.pool.query('UPDATE vendas.cota SET credito = credito + 0.0001 WHERE id = 20');
     await expect(fixture.migrate('validate', fixture.plan)).rejects.toMatchObject({
       found: {
@@ -112,7 +112,7 @@ describe('a move', () => {
     await fixture.target.pool.query('UPDATE vendas.cota SET credito = credito - 0.0001 WHERE id = 20');
   });
 
-  it('refuses a source with other tables than the plan', async () => {
+  it('rejects a source whose tables have changed since the plan was made', async () => {
     await fixture.server.pool.query(
       "UPDATE sys.columns SET declared = 'int', name = 'Meses' WHERE name = 'Prazo'",
     );
@@ -122,7 +122,7 @@ describe('a move', () => {
     );
   });
 
-  it('is shown with its stages', async () => {
+  it('reports the stages and certificate of the migration', async () => {
     const shown = await readMigration(fixture.target.pool, 'vendas');
     expect(shown).toMatchObject({
       id: 'vendas',
@@ -134,7 +134,7 @@ describe('a move', () => {
   });
 });
 
-describe('the switch', () => {
+describe('cutover', () => {
   const marks = (): Promise<string> => readFile(join(fixture.env.LASTRO_HOME ?? '', 'marks'), 'utf8');
   const cutover = (freeze: string, ...more: string[]): Promise<Validated> => {
     const mark = (word: string): string => `echo ${word} >> ${join(fixture.env.LASTRO_HOME ?? '', 'marks')}`;
@@ -149,14 +149,14 @@ describe('the switch', () => {
     return fixture.migrate('cutover', fixture.plan, ...hooks, ...more);
   };
 
-  it('thaws the source where it can not freeze, or is late', async () => {
+  it('thaws the source if the freeze command fails or the time limit is exceeded', async () => {
     await expect(cutover('exit 3')).rejects.toThrow('failed with 3');
     await expect(cutover('true', '--max-freeze', '0.001')).rejects.toThrow('longer than 0.001 s');
     expect(await marks()).toBe('freeze\nthaw\nfreeze\nthaw\n');
     expect((await readMigration(fixture.target.pool, 'vendas'))?.state).toBe('copied');
   });
 
-  it('freezes, proves what changed last, and switches', async () => {
+  it('freezes the source, verifies the last changes and switches', async () => {
     await writeFile(join(fixture.env.LASTRO_HOME ?? '', 'marks'), '');
     const { certificate } = await cutover('true');
     expect(certificate.freeze).not.toBeNull();
@@ -164,7 +164,7 @@ describe('the switch', () => {
     await expect(fixture.migrate('run', fixture.plan)).rejects.toThrow('was switched over');
   });
 
-  it('has a way back for what the target has taken since', async () => {
+  it("scripts the target's changes since the switch as T-SQL on rollback", async () => {
     await fixture.target.pool.query("INSERT INTO vendas.cota (grupo, credito) VALUES ('G1', 12.5)");
     await fixture.target.pool.query('DELETE FROM vendas.cota WHERE id = 10');
     await fixture.target.pool.query('UPDATE vendas.cota SET credito = 1 WHERE id = 15');

@@ -4,7 +4,7 @@ import { measureFreeze } from '../../test/services/cutover.ts';
 
 const seeds = Array.from({ length: 40 }, (_, at) => at + 1);
 
-it('a random schema is either refused by assess, or moved and proven', async () => {
+it('either rejects a random schema in assess, or migrates and certifies it', async () => {
   let proven = 0;
   const failures: string[] = [];
   for (const seed of seeds)
@@ -20,9 +20,9 @@ it('a random schema is either refused by assess, or moved and proven', async () 
   expect(proven).toBeLessThan(seeds.length);
 });
 
-it.each(seeds)('random sequence %i signs no unequal rows', checkRandomSequence);
+it.each(seeds)('never certifies unequal rows in random operation sequence %i', checkRandomSequence);
 
-it('the freeze reads as many rows of 1,000,000 as of 100,000', async () => {
+it('reads the same number of rows during the freeze for a table of 1,000,000 as for one of 100,000', async () => {
   const [small, large] = [await measureFreeze(100_000), await measureFreeze(1_000_000)];
   process.stderr.write(
     `rows that the source touched during the freeze: ${small} of 100,000, ${large} of 1,000,000\n`,

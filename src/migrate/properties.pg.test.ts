@@ -3,8 +3,8 @@ import { checkRandomSchema, checkRandomSequence } from '../../test/crash/migrati
 
 // properties.crash.test.ts runs many more seeds.
 
-it.each([1])('random schema %i is moved and proven', async (seed) => {
+it.each([1])('migrates and certifies random schema %i', async (seed) => {
   expect(await checkRandomSchema(seed)).toBe(true);
 });
 
-it.each([1])('random sequence %i signs no unequal rows', checkRandomSequence);
+it.each([1])('never certifies unequal rows in random operation sequence %i', checkRandomSequence);

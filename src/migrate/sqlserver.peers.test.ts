@@ -100,7 +100,7 @@ describe.skipIf(!address)(
       await runOn('master', [`DROP DATABASE IF EXISTS ${base}`]);
     });
 
-    it('is moved and proven, value by value', async () => {
+    it('migrates and certifies a database with every value intact', async () => {
       const opened = await openBase(batches);
       const certificate = await move(opened);
       expect(certificate.tables.map(({ rows }) => rows)).toEqual([2, 2, 3]);
@@ -126,14 +126,14 @@ describe.skipIf(!address)(
       ]);
     });
 
-    it('has the base of a consórcio, whose views agree as well', async () => {
+    it('migrates the consórcio sample database, including its views', async () => {
       const { tables, computed } = await move(await openBase(consorcio()));
       expect(tables.find(({ target }) => target === 'base.parcela')?.rows).toBe(20_000);
       expect(tables).toHaveLength(11);
       expect(computed).toHaveLength(4);
     });
 
-    it.each(scripts)('has the base that %s makes', async (path) => {
+    it.each(scripts)('migrates the database that %s creates', async (path) => {
       const opened = await openBase(batchesOf(await readFile(path, 'utf8')));
       // Views are skipped, since their drafts may need manual work.
       const { tables } = await move(opened, (plan) => {

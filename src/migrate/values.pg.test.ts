@@ -165,14 +165,14 @@ INSERT INTO dbo.Numerada (Codigo) VALUES (7), (8);
 
 afterAll(() => fixture.close());
 
-describe('values', () => {
-  it.each(Object.keys(cases))('%s', (name) => {
+describe('migrated values', () => {
+  it.each(Object.keys(cases))('migrates the values of column %s as expected', (name) => {
     expect(rows.map((row) => row[name])).toEqual(cases[name]?.right);
   });
 });
 
-describe('the proof', () => {
-  it('counts what was lost, and says who accepted it', () => {
+describe('the certificate', () => {
+  it('counts the losses and names who accepted them', () => {
     expect(certificate.losses).toEqual([
       {
         finding: 'unstorable:dbo.Caso.Nulo',
@@ -184,7 +184,7 @@ describe('the proof', () => {
     ]);
   });
 
-  it('has the next identity, past rows that are gone', () => {
+  it('records the next identity value, skipping deleted rows', () => {
     expect(certificate.identities).toEqual([
       { column: 'casos.caso.id', next: '42' },
       { column: 'casos.numerada.id', next: '4' },
@@ -192,8 +192,8 @@ describe('the proof', () => {
   });
 });
 
-describe('before anything moves', () => {
-  it('finds what PostgreSQL can not hold', () => {
+describe('the assessment', () => {
+  it('finds values that PostgreSQL cannot store', () => {
     expect(findings.map(({ id, values }) => [id, values])).toEqual(
       expect.arrayContaining([
         ['unstorable:dbo.Caso.Nulo', 1],
@@ -204,21 +204,21 @@ describe('before anything moves', () => {
 });
 
 describe('the target', () => {
-  it('keeps U+0000 as the plan says', async () => {
+  it('escapes U+0000 as the plan specifies', async () => {
     const { rows: found } = await fixture.target.pool.query(
       'SELECT nulo FROM casos.caso ORDER BY id LIMIT 2',
     );
     expect(found).toEqual([{ nulo: 'a\\u0000b' }, { nulo: '' }]);
   });
 
-  it('keeps the offset of an instant beside it', async () => {
+  it('stores the offset of a datetimeoffset in a companion column', async () => {
     const { rows: found } = await fixture.target.pool.query(
       'SELECT instante_offset FROM casos.caso ORDER BY id LIMIT 2',
     );
     expect(found).toEqual([{ instante_offset: 60 }, { instante_offset: -180 }]);
   });
 
-  it('keeps the numbers that the source gave its rows', async () => {
+  it('keeps the identity values of the source rows', async () => {
     const { rows: found } = await fixture.target.pool.query(
       'SELECT id, codigo FROM casos.numerada ORDER BY id',
     );
@@ -228,7 +228,7 @@ describe('the target', () => {
     ]);
   });
 
-  it('refuses what differs only in case where the source did', async () => {
+  it('rejects keys that differ only in case, as the source does', async () => {
     await expect(fixture.target.pool.query("INSERT INTO casos.email VALUES ('ana@x')")).rejects.toThrow(
       'duplicate key',
     );

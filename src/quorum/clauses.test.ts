@@ -21,15 +21,18 @@ const clauses: Clause[] = JSON.parse(
 );
 
 describe('clauses of by-laws, articles, powers of attorney and registry manuals', () => {
-  it.each(clauses.filter(({ right }) => right))('$id: $clause', ({ right, case: input }) => {
-    const parsed = parseInput(input);
-    if (!parsed.ok) throw new Error(JSON.stringify(parsed.violations));
-    const { verdict, coalitions } = decide(parsed.input);
-    expect({ verdict, minimal: coalitions.minimal }).toEqual(right);
-  });
+  it.each(clauses.filter(({ right }) => right))(
+    'decides clause $id as expected: $clause',
+    ({ right, case: input }) => {
+      const parsed = parseInput(input);
+      if (!parsed.ok) throw new Error(JSON.stringify(parsed.violations));
+      const { verdict, coalitions } = decide(parsed.input);
+      expect({ verdict, minimal: coalitions.minimal }).toEqual(right);
+    },
+  );
 
   it.each(clauses.filter(({ refusedAt }) => refusedAt))(
-    '$id is refused with the reason: $clause',
+    'rejects clause $id with a reason: $clause',
     ({ refusedAt, case: input }) => {
       const parsed = parseInput(input);
       expect(parsed.ok ? [] : parsed.violations).toEqual([
@@ -38,7 +41,7 @@ describe('clauses of by-laws, articles, powers of attorney and registry manuals'
     },
   );
 
-  it('leaves out only what no version can say', () => {
+  it('rejects only the two clauses that no contract version can express', () => {
     expect(clauses.filter(({ refusedAt }) => refusedAt).map(({ id }) => id)).toEqual(['C24', 'C27']);
     expect(clauses).toHaveLength(34);
   });

@@ -13,11 +13,11 @@ const examples = [
 ].map(([, title = '', input = '', decision = '']) => ({ title, input, decision }));
 
 describe('the worked examples of docs/quorum-examples.md', () => {
-  it('are ten', () => {
+  it('finds all ten worked examples', () => {
     expect(examples).toHaveLength(10);
   });
 
-  it.each(examples)('$title', ({ input, decision }) => {
+  it.each(examples)('decides the worked example as documented: $title', ({ input, decision }) => {
     const parsed = parseInput(input);
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.violations));
     const decided: Record<string, unknown> = decide(parsed.input);

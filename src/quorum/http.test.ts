@@ -71,14 +71,14 @@ const post = (body: string | Buffer, headers: Record<string, string> = {}) =>
   });
 
 describe('POST /v1/quorum/decisions', () => {
-  it('decides one input, in canonical JSON', async () => {
+  it('decides one case and responds with canonical JSON', async () => {
     const answer = await post(example);
     expect(answer.statusCode).toBe(200);
     expect(answer.headers['content-type']).toMatch(/^application\/json/);
     expect(answer.body).toBe(decided(example));
   });
 
-  it('decides a batch in order, and lets a bad case not stop the others', async () => {
+  it('decides a batch in order, and continues after an invalid case', async () => {
     const bad = '{"at":1.00000000000000000001,"at":2}';
     const answer = await post(`{"cases":[${[cases[0], bad, cases[1], '"text"', 'null'].join(',')}]}`);
     expect(answer.statusCode).toBe(200);
@@ -100,7 +100,7 @@ describe('POST /v1/quorum/decisions', () => {
     );
   });
 
-  it('gives each case of a batch the violations that it gets alone', async () => {
+  it('reports the same violations for a case in a batch as for that case alone', async () => {
     const bad = JSON.stringify({ ...JSON.parse(example), limit: 0, extra: 1 });
     const alone = await post(bad);
     const batch = await post(`{"cases":[${bad}]}`);
@@ -108,7 +108,7 @@ describe('POST /v1/quorum/decisions', () => {
     expect(batch.json().decisions[0].error.violations).toEqual(alone.json().violations);
   });
 
-  it('refuses bad input with all violations as a problem', async () => {
+  it('rejects invalid input with a problem response that lists all violations', async () => {
     const answer = await post('{"at":"yesterday","at":"today"}');
     expect(answer.statusCode).toBe(422);
     expect(answer.headers['content-type']).toMatch(/^application\/problem\+json/);
@@ -126,7 +126,7 @@ describe('POST /v1/quorum/decisions', () => {
     ['two lists of cases', '{"cases":[],"cases":[]}', '/cases'],
     ['cases with something beside them', '{"cases":[],"limit":1}', '/limit'],
     ['too many cases', `{"cases":[${'{},'.repeat(1_000)}{}]}`, '/cases'],
-  ])('refuses %s', async (_, body, pointer) => {
+  ])('rejects a request with %s', async (_, body, pointer) => {
     const answer = await post(body);
     expect([400, 422]).toContain(answer.statusCode);
     if (answer.statusCode === 422)
@@ -139,13 +139,13 @@ describe('POST /v1/quorum/decisions', () => {
     expect(answer.json().detail).toContain('UTF-8');
   });
 
-  it('takes a thousand cases', async () => {
+  it('accepts a batch of 1,000 cases', async () => {
     const answer = await post(`{"cases":[${'{},'.repeat(999)}${example}]}`);
     expect(answer.json().decisions).toHaveLength(1_000);
     expect(canonicalJson(answer.json().decisions.at(-1))).toBe(decided(example));
   });
 
-  it('leaves the process to others while it decides a hard case', async () => {
+  it('keeps serving other requests while it decides a hard case', async () => {
     const hard = JSON.stringify(
       largeCase(newRandom(1), {
         people: 200,
@@ -172,24 +172,24 @@ describe('POST /v1/quorum/decisions', () => {
     expect(answers).toBeGreaterThan(5);
   });
 
-  it('says how large a body may be', async () => {
+  it('responds with 413 and the size limit if the body is too large', async () => {
     const answer = await post(`{"cases":[${' '.repeat(17 * 1_048_576)}]}`);
     expect(answer.statusCode).toBe(413);
     expect(answer.json().detail).toContain('16 MiB');
   });
 
-  it('needs the scope, and JSON', async () => {
+  it('requires the quorum:decide scope and a JSON content type', async () => {
     expect((await post(example, { authorization: 'Bearer orders:read' })).statusCode).toBe(403);
     expect((await post(example, { 'content-type': 'text/plain' })).statusCode).toBe(415);
   });
 });
 
-describe('usual clauses', () => {
+describe('rule templates', () => {
   const headers = { authorization: 'Bearer quorum:decide' };
   const make = (body: object) =>
     app.inject({ method: 'POST', url: '/v1/quorum/rules', headers, body: { power: 'sign', ...body } });
 
-  it('are listed, and each makes rules of its examples that show who could sign', async () => {
+  it("lists the templates, and generates rules and signers from each one's example values", async () => {
     const { items } = (await app.inject({ url: '/v1/quorum/templates', headers })).json();
     expect(items).toHaveLength(20);
     for (const { id } of items) {
@@ -199,7 +199,7 @@ describe('usual clauses', () => {
     }
   });
 
-  it('make rules that decide cases', async () => {
+  it('generates rules that the decision route accepts', async () => {
     const parameters = { administradores: ['p1', 'p2', 'p3'], limite: 5_000_000 };
     const {
       clause: _,
@@ -223,7 +223,7 @@ describe('usual clauses', () => {
       { template: 'isoladamente', parameters: { administradores: ['p1', '529.982.247-25'] } },
       '/parameters/administradores/1',
     ],
-  ])('refuse %j where it is wrong', async (body, pointer) => {
+  ])('rejects the request %j with a pointer to the invalid value', async (body, pointer) => {
     const answer = await make(body);
     expect(answer.statusCode).toBe(422);
     expect(answer.json()).toMatchObject({ type: '/problems/validation-failed' });
@@ -232,7 +232,7 @@ describe('usual clauses', () => {
 });
 
 describe('GET /.well-known/jwks.json', () => {
-  it('publishes public keys without a token, and a rotation without a restart', async () => {
+  it('publishes the public keys without a token, and picks up a rotation without a restart', async () => {
     const get = () => app.inject({ method: 'GET', url: '/.well-known/jwks.json' });
     const first = await get();
     expect(first.statusCode).toBe(200);
@@ -244,7 +244,7 @@ describe('GET /.well-known/jwks.json', () => {
 });
 
 describe('OpenAPI', () => {
-  it('describes the inputs that the parser takes and the answers that the engine gives', () => {
+  it("documents schemas that match the parser's inputs and the engine's outputs", () => {
     for (const text of cases) {
       expect(decisionBodySchema.safeParse(JSON.parse(text)).error).toBeUndefined();
       expect(decisionResponseSchema.safeParse(JSON.parse(decided(text))).error).toBeUndefined();
@@ -254,7 +254,7 @@ describe('OpenAPI', () => {
     ).toBeUndefined();
   });
 
-  it('lists both routes', async () => {
+  it('documents the decision and public key routes', async () => {
     const document = (await app.inject({ method: 'GET', url: '/openapi.json' })).json();
     expect(Object.keys(document.paths)).toEqual(
       expect.arrayContaining(['/v1/quorum/decisions', '/.well-known/jwks.json']),

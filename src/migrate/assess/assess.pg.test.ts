@@ -88,7 +88,7 @@ describe('a database with ordinary features', () => {
 
   afterAll(() => fixture.close());
 
-  it('has its expressions in the spelling of the catalog', async () => {
+  it("stores expressions in the stand-in as SQL Server's catalog spells them", async () => {
     const definitions = await fixture.server.pool.query(
       'SELECT definition FROM sys.check_constraints UNION ALL SELECT definition FROM sys.default_constraints UNION ALL SELECT filter_definition FROM sys.indexes',
     );
@@ -110,7 +110,7 @@ describe('a database with ordinary features', () => {
     );
   });
 
-  it('has an inventory of what does not move', () => {
+  it('lists the objects that are not migrated in the inventory', () => {
     const unmoved = assessment.inventory.filter(({ status }) => status !== 'moved');
     expect(unmoved.map(({ kind, name, status }) => `${status} ${kind} ${name}`).sort()).toEqual([
       'left-behind index dbo.Taxa.NCCI_Taxa',
@@ -138,7 +138,7 @@ describe('a database with ordinary features', () => {
     expect(assessment).toMatchObject({ rehearsal: { expressions: 11 }, maxLobKb: 1 });
   });
 
-  it('has a certificate that lists what was left behind and what was not proven', () => {
+  it('lists in the certificate what was left behind and what was not proven', () => {
     const unmoved = assessment.inventory
       .filter(({ status }) => status !== 'moved')
       .map(({ kind, name }) => `${kind} ${name}`);
@@ -198,7 +198,7 @@ describe('a database with ordinary features', () => {
     });
   });
 
-  it('is copied again past an old violation of a check, a new table, and a view written by hand', async () => {
+  it('copies again despite an old check violation, a new table and a manually written view', async () => {
     await fixture.server.run(
       'UPDATE dbo.Taxa SET Valor = 16 WHERE Id = 2; CREATE TABLE dbo.tmp_x (Id int NULL)',
     );
@@ -228,7 +228,7 @@ describe('a database with ordinary features', () => {
     ).toEqual(['dbo.Agencia', 'dbo.tmp_carga', 'dbo.tmp_x']);
   });
 
-  it('is not counted where SQL Server refuses to', async () => {
+  it('fails to count an ntext column, as SQL Server does', async () => {
     const count = withSqlServer(fixture.server.url, undefined, (server) =>
       server.query('SELECT COUNT_BIG([Texto]) FROM [dbo].[Ata]'),
     );
@@ -280,7 +280,7 @@ it('refuses a login that cannot see everything, in every command', () =>
     },
   ));
 
-it('counts rows that differ from their parent by blanks, and run names the key', () =>
+it('counts rows whose foreign key differs from the parent by trailing blanks, and run reports the conflicting key', () =>
   withMigration(
     `CREATE TABLE dbo.Filial (Sigla varchar(6) PRIMARY KEY);
      CREATE TABLE dbo.Venda (Id int PRIMARY KEY, Filial varchar(6) NOT NULL CONSTRAINT FK_Venda REFERENCES dbo.Filial (Sigla));
@@ -305,7 +305,7 @@ it('counts rows that differ from their parent by blanks, and run names the key',
     },
   ));
 
-it('names what PostgreSQL rejects, and what the two databases evaluate differently', () => {
+it('reports DDL that PostgreSQL rejects and expressions that the two databases evaluate differently', () => {
   const columns = Array.from({ length: 2 }, (_, at) => `[Valor${' '.repeat(at)}] int NULL`);
   return withMigration(
     `CREATE TABLE dbo.Dupla (Id int PRIMARY KEY, ${columns});

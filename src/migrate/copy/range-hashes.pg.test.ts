@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 afterAll(() => fixture.close());
 
-it('names the ranges that the target does not print as they were copied', async () => {
+it('reports the ranges whose rows in the target differ from the staged copy', async () => {
   expect(ranges.length).toBeGreaterThan(3);
   expect(await differing()).toEqual([]);
   // Changes a value in the first row and deletes the last row.

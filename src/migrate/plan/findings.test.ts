@@ -6,7 +6,7 @@ const refused = (...names: string[]): string[] =>
     .filter(({ kind }) => kind === 'refused')
     .map(({ words }) => words);
 
-it('refuses names that would be one in PostgreSQL, and says which', () => {
+it('rejects and reports names that would collide in PostgreSQL', () => {
   const long = 'percentual da taxa de administração cobrado dos consorciados';
   expect(refused(`${long} entrada`, `${long} entrega`)).toEqual([
     expect.stringContaining(`${long} entrada and ${long} entrega would have one name`),

@@ -47,20 +47,23 @@ beforeAll(async () => {
 
 afterAll(() => server.close());
 
-describe('a connection that is lost within an answer', () => {
-  it.each([['cut'], ['reset']])('says so (%s)', async (how) => {
-    const proxy = await startTcpProxy(address);
-    const source = await openSqlServer(proxy.url);
-    const rows = source.read('SELECT', newReadProgress(), { blockBytes: 1_000 });
-    await rows.next();
-    if (how === 'cut') proxy.stop();
-    else proxy.reset();
-    await expect(Array.fromAsync(rows)).rejects.toThrow(SourceUnavailableError);
-    await expect(source.query('SELECT 1')).rejects.toThrow(SourceUnavailableError);
-    await proxy.close();
-  });
+describe('a connection interrupted during a response', () => {
+  it.each([['cut'], ['reset']])(
+    'reports the source as unavailable when the connection is %s',
+    async (how) => {
+      const proxy = await startTcpProxy(address);
+      const source = await openSqlServer(proxy.url);
+      const rows = source.read('SELECT', newReadProgress(), { blockBytes: 1_000 });
+      await rows.next();
+      if (how === 'cut') proxy.stop();
+      else proxy.reset();
+      await expect(Array.fromAsync(rows)).rejects.toThrow(SourceUnavailableError);
+      await expect(source.query('SELECT 1')).rejects.toThrow(SourceUnavailableError);
+      await proxy.close();
+    },
+  );
 
-  it('ends at once where the work was cancelled', async () => {
+  it('stops reading immediately when the work is cancelled', async () => {
     const work = new AbortController();
     const source = await openSqlServer(address, work.signal);
     const rows = source.read('SELECT', newReadProgress(), { blockBytes: 1_000 });
@@ -69,7 +72,7 @@ describe('a connection that is lost within an answer', () => {
     await expect(Array.fromAsync(rows)).rejects.toThrow('cancelled');
   });
 
-  it('is not opened where the work was cancelled while it logged in', async () => {
+  it('does not open the session if the work is cancelled during login', async () => {
     const work = new AbortController();
     const source = openSqlServer(address, work.signal);
     work.abort(new Error('cancelled'));
@@ -84,15 +87,18 @@ it('reports an error that follows rows, and keeps the session', async () => {
   source.close();
 });
 
-describe('the address', () => {
-  it.each(['?encrypt=true', ''])('%j does not send the login to a server without TLS', async (query) => {
-    const before = logins.length;
-    await expect(openSqlServer(address.replace(/\?.*/, query))).rejects.toThrow('offers no TLS');
-    expect(logins).toHaveLength(before);
-  });
+describe('the source address', () => {
+  it.each(['?encrypt=true', ''])(
+    'does not send the login to a server without TLS when the query string is %j',
+    async (query) => {
+      const before = logins.length;
+      await expect(openSqlServer(address.replace(/\?.*/, query))).rejects.toThrow('offers no TLS');
+      expect(logins).toHaveLength(before);
+    },
+  );
 
   it.each(['se%cret', 'se#cret', '12#cret', 'se/cret', '12/cret'])(
-    'explains how to write the password %s, without showing it',
+    'explains how to encode the password %s, without revealing it',
     (password) => {
       const parse = () => sourceName(`sqlserver://sa:${password}@db.example/vendas`);
       expect(parse).toThrow('Percent-encode');
@@ -100,17 +106,17 @@ describe('the address', () => {
     },
   );
 
-  it('explains the same for the setting', () => {
+  it('explains percent-encoding for an invalid MIGRATE_SOURCE setting', () => {
     expect(() => parseConfig({ MIGRATE_SOURCE: 'sqlserver://sa:se#cret@db.example/vendas' })).toThrow(
       '# as %23',
     );
   });
 
-  it('rejects a misspelled value', () => {
+  it('rejects a misspelled parameter value', () => {
     expect(() => sourceName(`${address}&applicationIntent=Read`)).toThrow('must be ReadOnly or ReadWrite');
   });
 
-  it('asks for a read-only replica', async () => {
+  it('requests a read-only replica with applicationIntent=ReadOnly', async () => {
     (await openSqlServer(`${address}&applicationIntent=ReadOnly`)).close();
     expect(logins.at(-1)).toMatchObject({ isReadOnlyIntent: true });
   });
@@ -136,7 +142,7 @@ describe('the address', () => {
   });
 });
 
-describe('over TLS', () => {
+describe('a TLS connection', () => {
   const certificate = localCertificate();
   let folder: string;
   let front: Awaited<ReturnType<typeof startTlsFront>>;
@@ -152,7 +158,7 @@ describe('over TLS', () => {
     await rm(folder, { recursive: true });
   });
 
-  it('reads an answer of many packets, from a server whose certificate is known', async () => {
+  it('reads a multi-packet response from a server with a trusted certificate', async () => {
     const source = await openSqlServer(
       `sqlserver://sa:x@localhost:${front.port}/vendas?ca=${join(folder, 'ca.pem')}`,
     );
@@ -163,7 +169,7 @@ describe('over TLS', () => {
     expect(logins.at(-1)).toMatchObject({ wantsEncryption: true, packetSize: 16_383 });
   });
 
-  it('refuses a server whose certificate is not', async () => {
+  it('rejects a server with an untrusted certificate', async () => {
     await expect(openSqlServer(`sqlserver://sa:x@localhost:${front.port}/vendas`)).rejects.toThrow(
       /Cannot connect .*self.signed/,
     );

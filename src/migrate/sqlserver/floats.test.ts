@@ -8,7 +8,7 @@ const shown = (value: number, size: number): string => {
   return out.bytes.toString('latin1', 0, out.length);
 };
 
-describe('floats, as PostgreSQL prints them', () => {
+describe('float formatting', () => {
   // Printed by `SELECT x::float8` and `x::float4` of PostgreSQL 18.
   it.each([
     [0, 8, '0'],
@@ -23,7 +23,7 @@ describe('floats, as PostgreSQL prints them', () => {
     [Math.fround(0.1), 4, '0.1'],
     [Math.fround(3.4028235e38), 4, '3.4028235e+38'],
     [16777216, 4, '1.6777216e+07'],
-  ])('%d in %d bytes', (value, size, text) => {
+  ])('formats %d as a %d-byte float the way PostgreSQL does', (value, size, text) => {
     expect(shown(value, size)).toBe(text);
   });
 });

@@ -21,8 +21,8 @@ CREATE VIEW dbo.vAntiga AS SELECT Codigo, Texto FROM dbo.Antiga
 
 const snapshots = 'ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON';
 
-describe('the one proof', () => {
-  it('is reset by adopt, and run repairs the adopted rows', () =>
+describe('the equality proof', () => {
+  it('resets the proof on adopt, and the next run repairs the adopted rows', () =>
     withCutover(tracked, async ({ migrate, plan, env, target, cutover }) => {
       const folder = join(env.LASTRO_HOME ?? '', 'dms');
       await mkdir(join(folder, 'dbo/Cobranca'), { recursive: true });
@@ -43,7 +43,7 @@ describe('the one proof', () => {
       await cutover();
     }));
 
-  it('refuses before the freeze what change tracking missed or the target lost, and the next attempt repairs it', () =>
+  it('fails before the freeze on untracked changes in either database, and repairs them on the next attempt', () =>
     withCutover(tracked, async ({ server, target, cutover, hooks }) => {
       await server.pool.query(
         "ALTER TABLE dbo.cobranca DISABLE TRIGGER track; UPDATE dbo.cobranca SET nome = 'Joao' WHERE id = 1",
@@ -61,7 +61,7 @@ describe('the one proof', () => {
 });
 
 describe('the freeze', () => {
-  it('is refused and thawed if anything is written after it began', () =>
+  it('aborts the cutover and thaws the source if anything is written during the freeze', () =>
     withCutover(
       `${tracked}\nGO\nCREATE TABLE dbo.Aviso (Id int IDENTITY PRIMARY KEY, Texto varchar(9) NULL); INSERT INTO dbo.Aviso (Texto) VALUES ('a')`,
       async (fixture) => {
@@ -92,13 +92,13 @@ describe('the freeze', () => {
       },
     ));
 
-  it('reports a write that comes after the proof', () =>
+  it('reports a write to the source that happens after the proof', () =>
     withCutover(tracked, async ({ server, cutover, when }) => {
       when('switch', /./, () => server.run('DELETE FROM dbo.Cobranca WHERE Id = 1'));
       await expect(cutover()).rejects.toThrow(/dbo.Cobranca changed .* THE TARGET LACKS THOSE WRITES/);
     }));
 
-  it('reads neither tables nor views, although the source was busy during the comparison', () =>
+  it('scans no tables or views during the freeze, even if the source changed during the comparison', () =>
     withCutover(`${snapshots}\nGO\n${tracked}`, async ({ server, target, cutover, when, frozenQueries }) => {
       when(undefined, /COUNT_BIG\(\[/, () =>
         server.run(
@@ -116,13 +116,13 @@ describe('the freeze', () => {
       ]);
     }));
 
-  it('reads as many rows of a table ten times the size', async () => {
+  it('reads the same number of rows during the freeze for a table ten times as large', async () => {
     const [small, large] = [await measureFreeze(1_000), await measureFreeze(10_000)];
     expect(large).toBe(small);
     expect(small).toBeLessThan(200);
   });
 
-  it('is not attempted on a replica, which is copied without change tracking', () =>
+  it('refuses a cutover from a replica, but copies it without change tracking', () =>
     withCutover(tracked, async ({ server, migrate, plan, cutover }) => {
       await server.run("UPDATE dbo.Cobranca SET Situacao = 'P'");
       await server.pool.query('UPDATE sys.state SET is_replica = true');
@@ -132,7 +132,7 @@ describe('the freeze', () => {
     }));
 });
 
-it('retries what a deadlock ended, and follows a key whose case changed', () =>
+it('retries queries after a deadlock, and copies a key whose case changed', () =>
   withCutover(tracked, async ({ server, migrate, plan, when, target }) => {
     await server.run("UPDATE dbo.Antiga SET Codigo = 'ABC'; UPDATE dbo.Cobranca SET Situacao = 'P'");
     // SQL Server records one key for both spellings.

@@ -34,7 +34,7 @@ const exists = async ({ pool }: TestDatabase, relation: string): Promise<boolean
   (await pool.query('SELECT WHERE to_regclass($1) IS NOT NULL', [relation])).rowCount === 1;
 
 describe('tables that the migration did not create', () => {
-  it('are kept until they are adopted', () =>
+  it('keeps tables created by another tool on rollback, until they are adopted', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await loadByHand(plan, target);
       await expect(migrate('rollback', plan)).rejects.toThrow(/did not create or adopt p.conta, p.vazia/);
@@ -46,7 +46,7 @@ describe('tables that the migration did not create', () => {
       expect(await exists(target, 'p.conta')).toBe(false);
     }));
 
-  it('are only filled if they are empty', () =>
+  it('copies into an existing table only if it is empty', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await loadByHand(plan, target);
       await writeFile(join(plan, 'ddl/10-tables.sql'), '-- Another tool creates the tables.');
@@ -55,7 +55,7 @@ describe('tables that the migration did not create', () => {
       for (const command of ['run', 'run']) await migrate(command, plan);
     }));
 
-  it('are not claimed by an adopt that came before them, or by an earlier copy', () =>
+  it('does not own tables created after a failed adopt or a rolled-back copy', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await expect(migrate('adopt', plan)).rejects.toThrow('The target has no table p.conta, p.vazia');
       await migrate('run', plan);
@@ -64,7 +64,7 @@ describe('tables that the migration did not create', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt');
     }));
 
-  it('are kept if they were added to the plan later', () =>
+  it('keeps a foreign table that was added to the plan after the copy', () =>
     withPlan(async ({ migrate, plan, target, review }) => {
       await migrate('run', plan);
       await target.pool.query('CREATE TABLE p.outra (id int)');
@@ -74,7 +74,7 @@ describe('tables that the migration did not create', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('did not create or adopt p.outra.');
     }));
 
-  it('are kept in a wrong target, and so is the journal', () =>
+  it('keeps the tables and the journal when rollback is given the wrong target', () =>
     withCutover(source, async ({ migrate, plan, target, cutover }) => {
       const other = await testDatabase();
       try {
@@ -94,26 +94,28 @@ describe('tables that the migration did not create', () => {
     }));
 });
 
-describe('the copy', () => {
-  it.each(['this release', 'version 0.2'])('of %s is removed with the views of its plan, twice', (release) =>
-    withPlan(async ({ migrate, plan, target }) => {
-      await mkdir(join(plan, 'transform'), { recursive: true });
-      await writeFile(join(plan, 'transform/10-ids.sql'), 'CREATE OR REPLACE VIEW ids AS TABLE vconta');
-      const ddl = join(plan, 'ddl/10-tables.sql');
-      if (release === 'version 0.2')
-        await writeFile(ddl, (await readFile(ddl, 'utf8')).replace('IF NOT EXISTS ', ''));
-      await migrate('run', plan);
-      if (release === 'version 0.2')
-        await target.pool.query(
-          'DROP TABLE lastro_migrate.records, lastro_migrate.objects; UPDATE lastro_migrate.migrations SET token = 1; UPDATE migrations SET phase = NULL, target_id = NULL, pairing = NULL',
-        );
-      expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.vazia'] });
-      expect(await migrate('rollback', plan)).toEqual({ removed: [] });
-      expect((await target.pool.query("SELECT FROM pg_namespace WHERE nspname = 'p'")).rowCount).toBe(0);
-    }),
+describe('rollback of the copy', () => {
+  it.each(['this release', 'version 0.2'])(
+    'removes a copy made by %s together with its views, and is idempotent',
+    (release) =>
+      withPlan(async ({ migrate, plan, target }) => {
+        await mkdir(join(plan, 'transform'), { recursive: true });
+        await writeFile(join(plan, 'transform/10-ids.sql'), 'CREATE OR REPLACE VIEW ids AS TABLE vconta');
+        const ddl = join(plan, 'ddl/10-tables.sql');
+        if (release === 'version 0.2')
+          await writeFile(ddl, (await readFile(ddl, 'utf8')).replace('IF NOT EXISTS ', ''));
+        await migrate('run', plan);
+        if (release === 'version 0.2')
+          await target.pool.query(
+            'DROP TABLE lastro_migrate.records, lastro_migrate.objects; UPDATE lastro_migrate.migrations SET token = 1; UPDATE migrations SET phase = NULL, target_id = NULL, pairing = NULL',
+          );
+        expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.vazia'] });
+        expect(await migrate('rollback', plan)).toEqual({ removed: [] });
+        expect((await target.pool.query("SELECT FROM pg_namespace WHERE nspname = 'p'")).rowCount).toBe(0);
+      }),
   );
 
-  it('is made again after a table was dropped, with all that its ddl/ creates', () =>
+  it('recreates the copy and all objects of ddl/ after a table was dropped', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await writeFile(
         join(plan, 'ddl/15-helpers.sql'),
@@ -127,7 +129,7 @@ describe('the copy', () => {
       expect(await exists(target, 'p.vazia')).toBe(true);
     }));
 
-  it('is removed after a run was killed', async () => {
+  it('removes the copy after a run was killed', async () => {
     const fixture = await openCrashFixture({ rows: 30 });
     try {
       expect(await runAndDie(fixture, 1)).toBe(true);
@@ -138,14 +140,14 @@ describe('the copy', () => {
     }
   });
 
-  it('is kept if this installation does not know the migration', () =>
+  it('keeps the copy if this installation has no record of the migration', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await migrate('run', plan);
       await target.pool.query('TRUNCATE migrations CASCADE');
       await expect(migrate('rollback', plan)).rejects.toThrow('This installation has no migration p');
     }));
 
-  it('is kept while objects outside the plan depend on it', () =>
+  it('keeps the copy while objects outside the plan depend on it', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await migrate('run', plan);
       await target.pool.query(`
@@ -162,7 +164,7 @@ describe('the copy', () => {
     }));
 });
 
-it('keeps a default of another table that uses the sequence of an identity', () =>
+it("refuses a rollback while another table's default uses the sequence of an identity", () =>
   withCutover('CREATE TABLE dbo.Conta (Id int IDENTITY PRIMARY KEY)', async ({ migrate, plan, target }) => {
     await target.pool.query("CREATE TABLE public.nota (numero int DEFAULT nextval('p.conta_id_seq'))");
     await expect(migrate('rollback', plan)).rejects.toThrow('column numero of table nota');
@@ -190,7 +192,7 @@ it('does not thaw the source for an interrupted rehearsal once another target is
     expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.vazia'] });
   }));
 
-it('returns to a source that has rounded the times of the target, unless a table of the target is gone', () =>
+it("accepts a return to a source that rounded the target's times, but not if a target table is missing", () =>
   withCutover(
     `CREATE TABLE dbo.Lance (Em datetime PRIMARY KEY, Dia smalldatetime NULL, Fuso datetimeoffset(3) NULL);
     CREATE TABLE dbo.Log (Em datetime NULL, Versao rowversion)`,

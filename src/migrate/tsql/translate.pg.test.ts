@@ -207,7 +207,7 @@ beforeAll(async () => {
 afterAll(() => database.drop());
 
 describe.each(Object.entries(cases))('%s', (_, group) => {
-  it.each(group)('%s is %j', async (sql, expected, x) => {
+  it.each(group)('evaluates %s to %j', async (sql, expected, x) => {
     expect(await evaluate(sql, x)).toBe(expected);
   });
 });
@@ -216,7 +216,7 @@ it.each(
   Object.values(cases)
     .flat()
     .filter(([sql]) => /^CONVERT\(.*,.*,|^DATEDIFF\(week|^UPPER|^REPLACE|^x \+ x/.test(sql)),
-)('%s is %j in a computed column', async (sql, expected, x) => {
+)('evaluates %s to %j in a computed column', async (sql, expected, x) => {
   expect(await evaluate(sql, x, true)).toBe(expected);
 });
 
@@ -225,16 +225,16 @@ it.each([
   ['CAST(x AS decimal(9,2))', '1.00', 'float = 1.005'],
   ['TRY_CAST(STUFF(x, 1, 1, LEN(x)) AS tinyint)', '21', 'nvarchar(9) = a1'],
   ['DATEPART(ms, CAST(CAST(x AS datetime2(6)) AS datetime2(2)))', '10', 'datetime = 2026-01-01 10:00:00.007'],
-])('%s is %j in a computed column', async (sql, expected, x) => {
+])('evaluates %s to %j in a computed column', async (sql, expected, x) => {
   expect(await evaluate(sql, x, true)).toBe(expected);
 });
 
-it('fails where SQL Server fails', async () => {
+it('raises an error for expressions that fail in SQL Server', async () => {
   await expect(evaluate('CAST(x AS nvarchar(1))', 'int = 69')).rejects.toThrow('does not fit');
   await expect(evaluate('LEFT(x, -1)', 'varchar(3) = abc')).rejects.toThrow('negative');
 });
 
-it("reads the clock in the source's time zone, whatever that of the session", async () => {
+it("reads the clock in the source's time zone, regardless of the session's", async () => {
   expect(await evaluate('DATEDIFF(hour, getdate(), getutcdate())')).toBe('3');
   expect(await evaluate('DATEPART(tz, sysdatetimeoffset())')).toBe('-180');
 });
@@ -254,11 +254,11 @@ it.each([
   ['x > newid()', 'uniqueidentifier = NULL'],
   ["x AT TIME ZONE 'UTC'"],
   ['constructor(x)'],
-])('does not guess at %s', async (sql, x = 'int = 0') => {
+])('reports %s as untranslatable', async (sql, x = 'int = 0') => {
   await expect(evaluate(sql, x)).rejects.toThrow(UntranslatableError);
 });
 
-describe('a query', () => {
+describe('query translation', () => {
   const sale = {
     sql: `(VALUES (1, 'Ana', 10), (2, 'ANA', 15), (3, 'Bia ', NULL))`,
     list: '(id, name, amount)',
@@ -301,7 +301,7 @@ describe('a query', () => {
       "CREATE VIEW v (a) WITH SCHEMABINDING AS /* a /* nested */ comment */ SELECT 1 UNION ALL SELECT '2';",
       '1;2',
     ],
-  ])('%s gives %s', async (sql, expected) => {
+  ])('translates %s into a query that returns %s', async (sql, expected) => {
     expect((await rowsOf(translated(sql).sql)).map(String).sort().join(';')).toBe(expected);
   });
 
@@ -312,7 +312,7 @@ describe('a query', () => {
     'SELECT * FROM Sale PIVOT (SUM(Amount) FOR Name IN ([Ana])) p',
     'SELECT Name FROM Sale GROUP BY Name WITH ROLLUP',
     'SELECT Missing FROM Sale',
-  ])('is not guessed at: %s', (sql) => {
+  ])('reports the query as untranslatable: %s', (sql) => {
     expect(() => translated(sql)).toThrow(UntranslatableError);
   });
 });

@@ -56,7 +56,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 describe('signCertificate', () => {
-  it('states the decision, what it rests on and until when it is stable', async () => {
+  it('records the decision, its evidence and how long it is stable', async () => {
     const input = inputFor();
     const jws = await signCertificate({ keys }, factsOf(input));
     const verified = await verifyCertificate({ jwks: publicJwks(keys) }, `${jws}\n`);
@@ -78,14 +78,14 @@ describe('signCertificate', () => {
     });
   });
 
-  it('signs canonical JSON, and the same facts into the same bytes', async () => {
+  it('signs canonical JSON, and produces the same bytes for the same facts', async () => {
     const jws = await signCertificate({ keys }, factsOf(inputFor()));
     const payload = Buffer.from(jws.split('.')[1] ?? '', 'base64url').toString();
     expect(payload).toBe(canonicalJson(JSON.parse(payload)));
     expect(await signCertificate({ keys }, factsOf(inputFor()))).toBe(jws);
   });
 
-  it('goes on verifying after a rotation', async () => {
+  it('verifies old and new certificates after a key rotation', async () => {
     const other = join(folder, 'rotated.json');
     const before = await signCertificate(
       { keys: await loadSigningKeys({ path: other }) },
@@ -98,7 +98,7 @@ describe('signCertificate', () => {
     expect(await verifyCertificate({ jwks }, after)).toMatchObject({ valid: true, kid: rotated.kid });
   });
 
-  it('refuses the decision of another input', async () => {
+  it('refuses to sign a decision that belongs to another input', async () => {
     const output = decide(inputFor('per_OTHER'));
     await expect(signCertificate({ keys }, factsOf(inputFor(), { output }))).rejects.toThrow(/decision of/);
   });
@@ -128,7 +128,7 @@ describe('personal data', () => {
     ['a CNPJ with letters in lower case', '12abc34501de35'],
     ['a CNPJ with punctuation', '12.ABC.345/01DE-35'],
     ['a CNPJ inside a text', 'party 11222333000181, branch 1'],
-  ])('is refused: %s', async (_, document) => {
+  ])('refuses to sign a certificate that contains %s', async (_, document) => {
     await refused(factsOf(inputFor(document)));
     await refused(factsOf(inputFor('per_1', document)));
     await refused(factsOf(inputFor(), { party: document }));
@@ -136,7 +136,7 @@ describe('personal data', () => {
     await refused(factsOf(inputFor(), { evidence: [{ source: document, hash }] }));
   });
 
-  it('is refused whatever the digits, and its text stays out of the message', async () => {
+  it('refuses any 11- or 14-digit id, and omits it from the error message', async () => {
     await fc.assert(
       fc.asyncProperty(fc.stringMatching(/^(?:[0-9]{11}|[0-9]{14})$/), async (document) => {
         const error: unknown = await signCertificate({ keys }, factsOf(inputFor(document))).catch(
@@ -149,7 +149,7 @@ describe('personal data', () => {
     );
   });
 
-  it('is not seen in opaque ids', async () => {
+  it('does not mistake opaque ids for personal data', async () => {
     const ids = [
       'per_01KAZJ4D5QJ8Y7Z3W9V2X1C0BN',
       '6f1c2a9e-52998224725a-4b1d',
@@ -165,7 +165,7 @@ describe('personal data', () => {
 describe('verify', () => {
   const jwks = () => publicJwks(keys);
 
-  it('decides again and finds the same', async () => {
+  it('verifies a certificate by repeating its decision', async () => {
     const jws = await signCertificate({ keys }, factsOf(inputFor()));
     expect(await verify({ jwks: jwks() }, { jws, input: inputFor() })).toMatchObject({
       status: 'verified',
@@ -173,7 +173,7 @@ describe('verify', () => {
     });
   });
 
-  it('does so for a case of version 2', async () => {
+  it('verifies a certificate of a version 2 case', async () => {
     const input = toVersion2(inputFor());
     const jws = await signCertificate({ keys }, factsOf(input));
     expect(await verify({ jwks: jwks() }, { jws, input })).toMatchObject({
@@ -182,7 +182,7 @@ describe('verify', () => {
     });
   });
 
-  it('says exactly where a forged decision differs', async () => {
+  it('reports exactly which fields of a forged decision differ', async () => {
     const facts = factsOf(inputFor());
     const output = { ...facts.output, indispensable: [], toleratedAbsences: 3 };
     const jws = await signCertificate({ keys }, { ...facts, output });
@@ -195,7 +195,7 @@ describe('verify', () => {
     });
   });
 
-  it('says that the input is another one, even where its ids are documents', async () => {
+  it('reports a different input, even if its ids look like CPF numbers', async () => {
     const jws = await signCertificate({ keys }, factsOf(inputFor()));
     const result = await verify({ jwks: jwks() }, { jws, input: inputFor('12345678901') });
     expect(result).toMatchObject({ status: 'different' });
@@ -204,7 +204,7 @@ describe('verify', () => {
     );
   });
 
-  it('tells an engine that it does not have from a mistake', async () => {
+  it('reports an unknown engine version separately from a mismatch', async () => {
     const facts = factsOf(inputFor());
     const jws = await signCertificate(
       { keys },
@@ -216,7 +216,7 @@ describe('verify', () => {
     });
   });
 
-  it('does not trust what was signed as something else, by someone else, or changed', async () => {
+  it('rejects a certificate with a wrong type, an unknown key or altered content', async () => {
     const jws = await signCertificate({ keys }, factsOf(inputFor()));
     const [header = '', payload = '', signature = ''] = jws.split('.');
     const stranger = await loadSigningKeys({ path: join(folder, 'stranger.json') });

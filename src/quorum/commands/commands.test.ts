@@ -67,13 +67,13 @@ const lastro = (args: string[], stdin: string, begun: (child: ChildProcess) => v
     begun(child);
   });
 
-describe('a process', () => {
-  it('ends with the code that the help names', async () => {
+describe('the quorum command as a process', () => {
+  it('exits with the code documented in the help', async () => {
     const text = await readFile(example('reservations'), 'utf8');
     expect((await lastro(['lint'], text)).code).toBe(1);
   });
 
-  it('ends quietly when its reader does', async () => {
+  it('exits quietly when its output pipe is closed', async () => {
     const lines = `${JSON.stringify(newCase())}\n`.repeat(1_000);
     const { code, err } = await lastro(['decide', '--ndjson'], lines, ({ stdout }) =>
       stdout?.once('data', () => stdout.destroy()),
@@ -86,14 +86,14 @@ describe('quorum decide', () => {
   const input = newCase({ signed: ['p2'], context: { name: 'ação \u{1f600}' } });
   const answer = canonicalJson(decide(input));
 
-  it('answers canonical JSON for a case on standard input or in a file', async () => {
+  it('prints canonical JSON for a case on standard input or in a file', async () => {
     const text = JSON.stringify(input, null, 2);
     expect(await quorum(['decide'], text)).toEqual({ code: 0, out: `${answer}\n`, err: '' });
     expect(await quorum(['decide', await put('case.json', text)])).toMatchObject({ out: `${answer}\n` });
     expect(canonicalJson(JSON.parse(answer))).toBe(answer);
   });
 
-  it('answers the violations of a refused case, with exit code 2', async () => {
+  it('prints the violations of an invalid case and exits with code 2', async () => {
     const { code, out } = await quorum(['decide'], '{"at":1}');
     expect(code).toBe(2);
     expect(JSON.parse(out).error.violations[0]).toEqual({
@@ -103,7 +103,7 @@ describe('quorum decide', () => {
     expect(canonicalJson(JSON.parse(out))).toBe(out.trim());
   });
 
-  it('says which file it could not read', async () => {
+  it('reports an unreadable file and exits with code 2', async () => {
     expect(await quorum(['decide', file('missing.json')])).toMatchObject({
       code: 2,
       out: '',
@@ -111,7 +111,7 @@ describe('quorum decide', () => {
     });
   });
 
-  it('answers line by line, in order, whatever a line holds', async () => {
+  it('prints one result per input line, in order, including for invalid lines', async () => {
     const line = JSON.stringify(input);
     const other = JSON.stringify(newCase());
     const bad = Buffer.from([0x7b, 0xff, 0x7d, 0x0a]);
@@ -139,7 +139,7 @@ describe('quorum decide', () => {
     expect(out).toBe(`${answer}\n`.repeat(300));
   });
 
-  it('refuses another encoding, and a byte order mark', () => {
+  it('rejects input that is not UTF-8 or has a byte order mark', () => {
     expect(decideCase(Buffer.from(JSON.stringify(newCase()), 'utf16le')).decided).toBe(false);
     expect(decideCase(Buffer.from(`\ufeff${JSON.stringify(newCase())}`)).text).toContain('character 1');
   });
@@ -198,7 +198,7 @@ describe('quorum lint', () => {
 });
 
 describe('quorum keys and verify', () => {
-  it('verify a certificate with own keys, across a rotation, and with published ones', async () => {
+  it("verifies a certificate with the installation's keys, after a rotation, and with published keys", async () => {
     const keys = await loadSigningKeys({ path: file('signing-keys.json') });
     const text = await readFile(example('quorum'), 'utf8');
     const parsed = parseInput(text);
@@ -242,7 +242,7 @@ describe('quorum keys and verify', () => {
 });
 
 describe('quorum replay', () => {
-  it('lists what changes and sums up', async () => {
+  it('lists the changed cases and prints a summary', async () => {
     const text = JSON.stringify(JSON.parse(await readFile(example('many-combinations'), 'utf8')));
     const one = JSON.parse(text);
     const [rule] = one.rules;
@@ -300,7 +300,7 @@ describe('quorum replay', () => {
 describe('quorum forecast', () => {
   const at = '2026-04-01T00:00:00-03:00';
 
-  it('lists who loses quorum, when, why and what heals it', async () => {
+  it('lists the cases that lose quorum, with date, cause and remedy', async () => {
     const text = await readFile(example('term-ended'), 'utf8');
     const kept = JSON.stringify({
       ...JSON.parse(text),
@@ -319,7 +319,7 @@ describe('quorum forecast', () => {
     );
   });
 
-  it('goes through a folder, as JSON', async () => {
+  it('reads a folder of cases and prints JSON', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'lastro-forecast-'));
     await writeFile(join(folder, 'acme.json'), await readFile(example('term-ended')));
     await writeFile(join(folder, 'notes.txt'), 'not a case');
@@ -336,7 +336,7 @@ describe('quorum forecast', () => {
 });
 
 describe('quorum new', () => {
-  it('lists the clauses, makes rules of one, and shows who could sign', async () => {
+  it('lists the templates, creates rules from one, and shows who could sign', async () => {
     expect((await quorum(['new'])).out).toContain('em-conjunto\n  Sempre em conjunto');
     const { out } = await quorum([
       'new',

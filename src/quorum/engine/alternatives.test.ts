@@ -10,7 +10,7 @@ describe('alternatives', () => {
     more: Partial<Alternative> = {},
   ): string[][] => decided({ groups, ...asking(mins, more) }).coalitions.minimal;
 
-  it('take different people for each requirement, unless they are cumulative', () => {
+  it('needs different people for each requirement, unless counting is cumulative', () => {
     expect(coalitions({ A: 1, B: 1 })).toEqual([
       ['p1', 'p2'],
       ['p1', 'p3'],
@@ -21,7 +21,7 @@ describe('alternatives', () => {
     expect(coalitions({ A: 2, B: 2 }, { counting: 'cumulative' })).toEqual([['p1', 'p2', 'p3']]);
   });
 
-  it('may require one group twice', () => {
+  it('allows an alternative to require the same group twice', () => {
     const twice = [
       { group: 'A', min: 1 },
       { group: 'A', min: 1 },
@@ -36,7 +36,7 @@ describe('alternatives', () => {
     });
   });
 
-  it('have mandatory people in every set, who fill a requirement where they can', () => {
+  it('includes mandatory people in every coalition, and counts them towards requirements', () => {
     expect(coalitions({ A: 1 }, { mandatory: ['p1'] })).toEqual([['p1']]);
     expect(coalitions({ A: 1 }, { mandatory: ['p4'] })).toEqual([
       ['p1', 'p4'],
@@ -45,20 +45,20 @@ describe('alternatives', () => {
     expect(coalitions({}, { requires: [], mandatory: ['p4', 'p1'] })).toEqual([['p1', 'p4']]);
   });
 
-  it('keep pairs apart', () => {
+  it('excludes coalitions that contain a notTogether pair', () => {
     expect(coalitions({ A: 1, B: 1 }, { notTogether: [['p1', 'p3']] })).toEqual([
       ['p1', 'p2'],
       ['p2', 'p3'],
     ]);
   });
 
-  it('leave the requester out, one who is nobody excludes nobody', () => {
+  it('excludes the requester, and nobody if the requester is not among the people', () => {
     const excluding = { ...asking({ A: 1 }, { excludesRequester: true }), groups };
     expect(decided({ ...excluding, requester: 'p1' }).coalitions.minimal).toEqual([['p2']]);
     expect(decided({ ...excluding, requester: 'a stranger' }).coalitions.total).toBe(2);
   });
 
-  it('count "all" and "majority" of the registered, eligible or not', () => {
+  it('computes "all" and "majority" over all registered members, eligible or not', () => {
     const people = [blocked('p1'), ...['p2', 'p3', 'p4'].map(eligible)];
     const minimal = (min: Requirement['min']): QuorumOutput => decided({ people, ...asking({ A: min }) });
     expect(minimal('all').coalitions.total).toBe(0);
@@ -73,7 +73,7 @@ describe('alternatives', () => {
     ]);
   });
 
-  it('are never satisfied by an empty group or above a group', () => {
+  it("never satisfies a requirement on an empty group or above the group's size", () => {
     const causes = (min: Requirement['min'], name = 'none') =>
       decided({ groups, ...asking({ [name]: min }) }).alternatives[0];
     expect(causes('all')).toMatchObject({
@@ -94,7 +94,7 @@ describe('alternatives', () => {
     });
   });
 
-  it('name what is missing and every cause, in order', () => {
+  it('reports the missing signatures and every cause, in order', () => {
     const people = [eligible('p1'), blocked('p2'), eligible('p3'), eligible('p4')];
     const first = (mins: Record<string, Requirement['min']>, more: Partial<Alternative> = {}) =>
       decided({ groups, people, requester: 'p1', ...asking(mins, more) }).alternatives[0];
@@ -119,7 +119,7 @@ describe('alternatives', () => {
     ]);
   });
 
-  it('name an overlap beside a mandatory person who is missing', () => {
+  it('reports an overlap together with an unavailable mandatory person', () => {
     const same = [group('A', 'p1', 'p2'), group('B', 'p1', 'p2')];
     const output = decided({
       groups: same,

@@ -4,7 +4,7 @@ import { asking, blocked, decided, uncertain } from '../../../test/quorum/engine
 import type { Alternative, Requirement } from '../contract.ts';
 
 describe('coalitions', () => {
-  it('are minimal over all alternatives, by size and then by ids in UTF-16 order', () => {
+  it('lists coalitions that are minimal over all alternatives, sorted by size and then by ids in UTF-16 order', () => {
     const ids = ['b', 'B', 'a', 'ä', '\u{1f600}', '\ufffd', 'a1', 'a10'];
     const output = decided({
       people: ids.map(eligible),
@@ -22,7 +22,7 @@ describe('coalitions', () => {
     });
   });
 
-  it('tell who is indispensable and how many may be missing', () => {
+  it('reports the indispensable people and the number of tolerated absences', () => {
     const output = (mins: Record<string, Requirement['min']>, more: Partial<Alternative> = {}) => {
       const { indispensable, toleratedAbsences } = decided(asking(mins, more));
       return [indispensable, toleratedAbsences];
@@ -34,7 +34,7 @@ describe('coalitions', () => {
     expect(output({ A: 5 })).toEqual([[], null]);
   });
 
-  it('say what the signers still lack', () => {
+  it('lists the people who could complete the signatures', () => {
     const signed = (...ids: string[]) => decided({ ...asking({ A: 2 }), signed: ids }).signed;
     expect(signed()).toEqual({
       sufficient: false,
@@ -51,7 +51,7 @@ describe('coalitions', () => {
     expect('signed' in decided()).toBe(false);
   });
 
-  it('do not count signers who are not eligible', () => {
+  it('does not count signers who are not eligible', () => {
     const people = [blocked('p1'), uncertain('p2'), eligible('p3'), eligible('p4')];
     expect(decided({ people, signed: ['p1', 'p2'] }).signed).toEqual({
       sufficient: false,
@@ -67,7 +67,7 @@ describe('coalitions', () => {
 });
 
 describe('the nearest repairs', () => {
-  it('are the fewest, with all that a person needs, in order', () => {
+  it('lists the smallest repair sets first, each with all repairs that its people need', () => {
     const output = decided({
       ...asking({ A: 2 }),
       people: [
@@ -101,7 +101,7 @@ describe('the nearest repairs', () => {
     ]);
   });
 
-  it('are at most five, and none where there is a coalition or nothing helps', () => {
+  it('lists at most five repair sets, and none if there is a coalition or no repair helps', () => {
     const ids = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6'];
     const people = ids.map(blocked);
     const groups = [group('A', ...ids)];
@@ -111,7 +111,7 @@ describe('the nearest repairs', () => {
     expect(decided({ people, groups, rules: [] }).nearest).toEqual([]);
   });
 
-  it('are told where a rule forbids all the same', () => {
+  it('lists repairs even if a rule forbids the act', () => {
     const forbid = {
       id: 'f',
       version: 1,

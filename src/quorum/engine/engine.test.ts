@@ -21,7 +21,7 @@ describe('the verdict', () => {
     return [verdict, reasons, coalitions.total];
   };
 
-  it('is no_quorum where a complete rule forbids, and coalitions are still told', () => {
+  it('returns no_quorum if a complete rule forbids the act, and still lists the coalitions', () => {
     expect(outcome({ rules: [...permit, forbid()] })).toEqual(['no_quorum', ['forbidden'], 4]);
     expect(outcome({ rules: [...permit, forbid({ power: 'pay' })] })).toEqual(['quorum', [], 4]);
     expect(outcome({ rules: [...permit, forbid({ band: { minCents: 200_000 } })] })).toEqual([
@@ -31,7 +31,7 @@ describe('the verdict', () => {
     ]);
   });
 
-  it('is at best undetermined where a source is missing or a restriction was not read', () => {
+  it('returns at best undetermined if a source is unavailable or a restriction is unread', () => {
     expect(outcome({ unavailable: ['groups'] })).toEqual(['undetermined', ['source_unavailable'], 4]);
     expect(outcome({ unavailable: [] })).toEqual(['quorum', [], 4]);
     expect(outcome({ rules: [...permit, forbid({ coverage: 'unknown' })] })).toEqual([
@@ -46,7 +46,7 @@ describe('the verdict', () => {
     ]);
   });
 
-  it('is undetermined where uncertain people or an unread rule could make a difference', () => {
+  it('returns undetermined if uncertain people or an unread rule could change the result', () => {
     const people = ['p1', 'p2', 'p3', 'p4'].map(uncertain);
     expect(outcome({ people })).toEqual(['undetermined', ['uncertain_people'], 0]);
     expect(outcome({ rules: [unread] })).toEqual(['undetermined', ['unread_rule'], 0]);
@@ -63,14 +63,14 @@ describe('the verdict', () => {
     ]);
   });
 
-  it('is else no_quorum', () => {
+  it('returns no_quorum if no rule applies or too few people are eligible', () => {
     const people = ['p1', 'p2', 'p3', 'p4'].map(blocked);
     expect(outcome({ rules: [] })).toEqual(['no_quorum', ['no_rule'], 0]);
     expect(outcome({ people })).toEqual(['no_quorum', ['not_enough_people'], 0]);
     expect(outcome({ rules: [rule('r1', [])] })).toEqual(['no_quorum', ['not_enough_people'], 0]);
   });
 
-  it('comes with every reason that holds, whichever step decided', () => {
+  it('lists every applicable reason, whichever step determined the verdict', () => {
     const people = ['p1', 'p2', 'p3', 'p4'].map(uncertain);
     expect(
       outcome({
@@ -92,8 +92,8 @@ describe('the verdict', () => {
   });
 });
 
-describe('the rest of a decision', () => {
-  it('is stable until the next date of a membership, a rule or a reservation, applying or not', () => {
+describe('the other fields of a decision', () => {
+  it('sets stableUntil to the next date of any membership, rule or reservation, even one that does not apply', () => {
     const until = (more: Partial<QuorumInput>): string | null => decided(more).stableUntil;
     expect(until({})).toBeNull();
     const member = (span: object) => ({ groups: [{ id: 'A', members: [{ person: 'p1', ...span }] }] });
@@ -112,7 +112,7 @@ describe('the rest of a decision', () => {
     ).toBe('2026-11-30T00:00:00Z');
   });
 
-  it('hashes the input as it was received: no default filled in, the order of keys and white space aside', () => {
+  it('hashes the input as received, without defaults, ignoring key order and whitespace', () => {
     const hash = (text: string): string => {
       const parsed = parseInput(text);
       return parsed.ok ? decide(parsed.input).inputHash : 'refused';
@@ -129,7 +129,7 @@ describe('the rest of a decision', () => {
     expect(hash(text.replace('"rules"', '"limit":50,"rules"'))).not.toBe(hash(text));
   });
 
-  it('is the same bytes for the same input, and leaves the input alone', () => {
+  it('returns the same bytes for the same input, and does not mutate the input', () => {
     const input = newCase({ signed: ['p1'] });
     const before = JSON.stringify(input);
     expect(JSON.stringify(decide(input))).toBe(JSON.stringify(decide(input)));

@@ -3,7 +3,7 @@ import { newRandom } from '../../../test/quorum/random.ts';
 import { smallestHittingSetByTable } from './bitmask/table.ts';
 import { smallestHittingSet } from './hitting-set.ts';
 
-it('is as large by search as by table', () => {
+it('finds the same hitting-set size by search as by subset table', () => {
   const random = newRandom(1);
   for (let round = 0; round < 500; round++) {
     const people = 1 + random.below(10);
@@ -12,7 +12,7 @@ it('is as large by search as by table', () => {
   }
 });
 
-it('gives the search up after its steps', () => {
+it('returns undefined once the search exhausts its step budget', () => {
   const sets = Array.from({ length: 2 ** 12 }, (_, mask) => mask).filter(
     (mask) => mask.toString(2).length > 6,
   );

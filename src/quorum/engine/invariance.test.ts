@@ -73,7 +73,7 @@ describe('a decision', () => {
     });
   });
 
-  it('follows names that keep their order', () => {
+  it('gives the same decision after an order-preserving renaming of people', () => {
     forCases((input) => {
       const ids = input.people.map(({ id }) => id).sort();
       // The new ids sort like the old ones, and have nothing else in common with them.
@@ -120,7 +120,7 @@ describe('a decision', () => {
     });
   });
 
-  it('becomes quorum by each of its nearest repairs, and by no part of one', () => {
+  it('finds a coalition after each nearest repair set is applied, but not after only part of one', () => {
     let repaired = 0;
     forCases((input) => {
       for (const { repairs, coalition } of decide(input).nearest) {

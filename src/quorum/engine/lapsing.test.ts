@@ -33,21 +33,21 @@ describe.each(['quarter', 'half_year'])('a limit per %s', (period) => {
   it.each([
     [5_000_000, 'quorum'],
     [5_000_001, 'no_quorum'],
-  ])('with %d cents used gives %s', (usedCents, verdict) => {
+  ])('with %d cents already used in the period, returns %s', (usedCents, verdict) => {
     const limit = { kind: 'period_limit', period, maxCents: 9_000_000, usedCents };
     expect(decided({ reservations: [limit] }).verdict).toBe(verdict);
   });
 });
 
-describe('a fact with an end', () => {
+describe('a fact with an expiry date', () => {
   const withEnd = (to: string) => decided({ facts: [{ id: 'board', holds: true, to } as { id: string }] });
 
-  it('holds until then, and bounds how long the decision is stable', () => {
+  it('treats a fact as true until it expires, and limits stableUntil to that date', () => {
     const { verdict, stableUntil } = withEnd('2027-03-10T10:00:01-03:00');
     expect([verdict, Date.parse(stableUntil ?? '')]).toEqual(['quorum', Date.parse('2027-03-10T13:00:01Z')]);
   });
 
-  it('is unknown from then on', () => {
+  it('treats a fact as unknown once it has expired', () => {
     expect(withEnd('2027-03-10T10:00:00-03:00')).toMatchObject({
       verdict: 'undetermined',
       reasons: ['facts_missing'],

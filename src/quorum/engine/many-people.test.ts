@@ -16,8 +16,8 @@ const names = (prefix: string, count: number): string[] =>
 const choose = (from: number, count: number): number =>
   count === 0 ? 1 : (choose(from - 1, count - 1) * from) / count;
 
-describe('many people', () => {
-  it('have every coalition counted where groups make them alike', () => {
+describe('large cases', () => {
+  it('counts every coalition exactly if group members are interchangeable', () => {
     const groups = Array.from({ length: 6 }, (_, i) => group(`g${i}`, ...names(`${i}-`, 10)));
     const input = newCase({
       people: groups.flatMap(({ members }) => members.map(({ person }) => eligible(person))),
@@ -50,7 +50,7 @@ describe('many people', () => {
     ]);
   });
 
-  it('have a total that is a lower bound where it is more than 2^53 - 1', () => {
+  it('reports the total as a lower bound if it exceeds 2^53 - 1', () => {
     const people = names('p', 500);
     const output = decided(
       newCase({ people: people.map(eligible), groups: [group('A', ...people)], ...onlyRule({ A: 250 }) }),
@@ -64,7 +64,7 @@ describe('many people', () => {
     rules: [rule('r1', [{ id: 'a1', requires: requires(mins), ...more }])],
   });
 
-  it('get an exact verdict without pairs: 500 of them, where counts suffice and people do not', () => {
+  it('gives an exact verdict for 500 people without pairs, even if overlapping groups prevent a quorum', () => {
     const people = names('p', 500);
     // Each group overlaps the next, and two extra groups have the same 10 people.
     const groups = Array.from({ length: 50 }, (_, i) => group(`g${i}`, ...people.slice(i * 10, i * 10 + 15)));
@@ -78,7 +78,7 @@ describe('many people', () => {
     expect(overlap.alternatives[0]).toMatchObject({ missing: [], causes: ['overlap'] });
   });
 
-  it('are proven unable where pairs leave too few: one of each couple', () => {
+  it('proves no_quorum if pairs allow only one person of each couple and that is too few', () => {
     const people = names('p', 100);
     const notTogether = Array.from({ length: 50 }, (_, i) => [people[2 * i], people[2 * i + 1]]);
     const input = (min: number) =>
@@ -94,7 +94,7 @@ describe('many people', () => {
     expect(decided(input(51))).toMatchObject({ verdict: 'no_quorum', reasons: ['not_enough_people'] });
   });
 
-  it('are undetermined, never without quorum, where pairs are too hard', () => {
+  it('returns undetermined, never no_quorum, if the pairs are too hard to search', () => {
     const input = largeCase(newRandom(7), {
       people: 200,
       groups: 50,
@@ -111,7 +111,7 @@ describe('many people', () => {
     expect(JSON.stringify(decided(input))).toBe(JSON.stringify(output));
   });
 
-  it('list coalitions that are coalitions, whatever is left open', () => {
+  it('lists only minimal, sufficient coalitions, even if the result is inexact', () => {
     for (const pairs of [0, 60, 200]) {
       const shape = {
         people: 60,
@@ -146,7 +146,7 @@ describe('many people', () => {
 });
 
 describe('both engines', () => {
-  it('agree on cases of up to 26 people, wherever the bounded one calls itself exact', () => {
+  it('gives the same decision with both engines for up to 26 people, whenever both are exact', () => {
     let exact = 0;
     for (let seed = 0; seed < 40; seed++) {
       const random = newRandom(seed);

@@ -8,7 +8,7 @@ describe('members', () => {
   const member = (span: { from?: string | null; to?: string | null }): string[][] =>
     decided({ groups: [{ id: 'A', members: [{ person: 'p1', ...span }] }] }).coalitions.minimal;
 
-  it('count from the first instant of a membership to before its last', () => {
+  it('counts a membership from its start, inclusive, to its end, exclusive', () => {
     expect(member({})).toEqual([['p1']]);
     expect(member({ from: at })).toEqual([['p1']]);
     expect(member({ from: '2026-11-22T15:00:00.0000000001Z' })).toEqual([]);
@@ -16,7 +16,7 @@ describe('members', () => {
     expect(member({ to: '2026-11-22T15:00:00.0000000001Z' })).toEqual([['p1']]);
   });
 
-  it('count once, however many memberships they have', () => {
+  it('counts a person with several memberships once', () => {
     const members = [{ person: 'p1', to: at }, { person: 'p1', from: at }, { person: 'p2' }];
     expect(decided({ groups: [{ id: 'A', members }], ...asking({ A: 'all' }) }).coalitions.minimal).toEqual([
       ['p1', 'p2'],
@@ -32,7 +32,7 @@ describe('people', () => {
     decided({ people: [{ ...eligible('p1'), reservations }, ...['p2', 'p3', 'p4'].map(eligible)], ...more })
       .people[0];
 
-  it('are blocked by a limit below the act, and by none where the act has no value', () => {
+  it('blocks a person whose limit is below the amount, unless the act has no amount', () => {
     const act = { power: 'sign', channel: 'bankline', amountCents: 100 };
     const limit = (maxCents: number): Reservation[] => [{ kind: 'value_limit', maxCents }];
     expect(reserved(limit(100), { act })?.status).toBe('eligible');
@@ -44,7 +44,7 @@ describe('people', () => {
     expect(reserved(limit(0), { act: { ...act, amountCents: null } })?.status).toBe('eligible');
   });
 
-  it('are blocked outside a validity and while suspended', () => {
+  it('blocks a person outside a validity period or while suspended', () => {
     const at = '2026-11-22T12:00:00-03:00';
     expect(reserved([{ kind: 'validity', from: at, to: null }])?.status).toBe('eligible');
     expect(reserved([{ kind: 'validity', to: at }])?.reasons).toEqual([{ code: 'validity', reservation: 0 }]);
@@ -52,7 +52,7 @@ describe('people', () => {
     expect(reserved([{ kind: 'suspended' }])?.reasons).toEqual([{ code: 'suspended', reservation: 0 }]);
   });
 
-  it('are held back only by reservations that match the act', () => {
+  it('applies only the reservations that match the act', () => {
     const suspended = (scope: object): string | undefined =>
       reserved([{ kind: 'suspended', ...scope }])?.status;
     expect(suspended({ powers: ['sign'], channels: ['app', 'bankline'], products: ['credit'] })).toBe(
@@ -66,7 +66,7 @@ describe('people', () => {
     expect(reserved([{ kind: 'suspended', products: ['credit'] }], { act })?.status).toBe('eligible');
   });
 
-  it('report all reasons, reservations by index and then the operator', () => {
+  it('reports all reasons of a person: reservations by index, then the operator status', () => {
     const [person] = decided({
       people: [
         {
@@ -95,7 +95,7 @@ describe('people', () => {
     });
   });
 
-  it('are uncertain for want of knowledge, blocked all the same where something blocks', () => {
+  it('marks a person as uncertain if information is missing, unless something blocks them', () => {
     expect(reserved([{ kind: 'other', text: '?' }])?.status).toBe('uncertain');
     const people = (operator: null | undefined, reservations: Reservation[] = []) =>
       decided({
@@ -109,7 +109,7 @@ describe('people', () => {
     expect(people(null, [{ kind: 'suspended' }])?.status).toBe('blocked');
   });
 
-  it('need no operator where no channel access is required', () => {
+  it('ignores the operator status if channel access is not required', () => {
     const people = [
       uncertain('p1'),
       { id: 'p2', operator: { active: false, accountAccess: true } },
@@ -120,7 +120,7 @@ describe('people', () => {
     expect(output.coalitions.total).toBe(3);
   });
 
-  it('keep the order of the input', () => {
+  it('lists people in input order', () => {
     const people = ['p4', 'p1', 'p3', 'p2'].map(eligible);
     expect(decided({ people }).people.map(({ id }) => id)).toEqual(['p4', 'p1', 'p3', 'p2']);
   });

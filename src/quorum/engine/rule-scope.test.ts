@@ -30,7 +30,7 @@ const rule: fc.Arbitrary<Omit<Rule, 'id'>> = fc.record(
   { requiredKeys: ['version', 'coverage', 'power', 'alternatives'] },
 );
 
-it('names the rules that the engine applies', () => {
+it('ruleApplies selects the same rules as the engine', () => {
   fc.assert(
     fc.property(
       fc.array(rule, { minLength: 1, maxLength: 6 }),

@@ -10,7 +10,7 @@ describe('rules', () => {
       rules: [rule('r1', [{ id: 'a1', requires: requires({ A: 1 }) }], more)],
     }).alternatives.length === 1;
 
-  it('apply by power, channel and product', () => {
+  it('applies a rule by power, channel and product', () => {
     expect(applies({ channels: [], products: [] })).toBe(true);
     expect(applies({ channels: ['app', 'bankline'], products: ['credit'] })).toBe(true);
     expect(applies({ power: 'pay' })).toBe(false);
@@ -18,7 +18,7 @@ describe('rules', () => {
     expect(applies({ products: ['fx'] })).toBe(false);
   });
 
-  it('apply to an act without a product only with an empty list', () => {
+  it('applies a rule to an act without a product only if its product list is empty', () => {
     const act = { power: 'sign', amountCents: 1, channel: 'bankline' };
     const total = (products: string[]): number =>
       decided({ act, rules: [rule('r1', [{ id: 'a1', requires: requires({ A: 1 }) }], { products })] })
@@ -27,14 +27,14 @@ describe('rules', () => {
     expect(total(['credit'])).toBe(0);
   });
 
-  it('apply from their first instant to before their last', () => {
+  it('applies a rule from its start, inclusive, to its end, exclusive', () => {
     const at = '2026-11-22T15:00:00Z';
     expect(applies({ from: at, to: null })).toBe(true);
     expect(applies({ from: null, to: at })).toBe(false);
     expect(applies({ from: '2026-11-22T15:00:01Z' })).toBe(false);
   });
 
-  it('apply inside a half-open band, and without one to any act', () => {
+  it('applies a rule to amounts in its half-open band, or to any act if it has no band', () => {
     const band = { minCents: 100, maxCents: 200 };
     expect([99, 100, 199, 200].map((amountCents) => applies({ band }, { amountCents }))).toEqual([
       false,
@@ -48,7 +48,7 @@ describe('rules', () => {
     expect(applies({}, { amountCents: null })).toBe(true);
   });
 
-  it('are alternatives to one another', () => {
+  it('accepts a coalition that satisfies any one of several rules', () => {
     const output = decided({
       groups: [group('A', 'p1', 'p2'), group('B', 'p3')],
       rules: [

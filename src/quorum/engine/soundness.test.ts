@@ -149,7 +149,7 @@ const without = (one: LintSubject, { pointer }: Finding): LintSubject => {
 };
 
 describe('lint', () => {
-  it('calls an alternative redundant or unsatisfiable only where removing it changes nothing', () => {
+  it('reports an alternative as redundant or unsatisfiable only if removing it changes nothing', () => {
     fc.assert(
       fc.property(
         subject,
@@ -171,7 +171,7 @@ describe('lint', () => {
     );
   });
 
-  it('announces every quorum that dates end within the days asked for, and no other', () => {
+  it('reports quorum_ends exactly if a date within the horizon ends a quorum', () => {
     const samples = [
       '2026-06-15T12:00:00Z',
       '2026-06-19T00:00:00Z',
@@ -198,7 +198,7 @@ describe('lint', () => {
 });
 
 describe('explain', () => {
-  it('puts any decision in words: each person once, both languages line by line, no leftover', () => {
+  it('explains any decision with each person listed once, the same outline in both languages, and no unformatted values', () => {
     const outline = (text: string): string[] =>
       text.split('\n').map((line) => /^(\s*(?:-|\d+\.)?)/.exec(line)?.[1] ?? '');
     fc.assert(

@@ -23,13 +23,13 @@ const linesOf = (text: string): string[] => text.split('\n');
 describe('explain', () => {
   for (const name of cases)
     for (const language of languages)
-      it(`says what was decided of "${name}" in ${language}`, async () => {
+      it(`explains the decision of "${name}" in ${language}`, async () => {
         const input = read(name);
         const text = explain(input, decide(input), { language, names });
         await expect(text).toMatchFileSnapshot(new URL(`${name}.${language}.txt`, folder).pathname);
       });
 
-  it('says in a row what stands in the way, and what mends it, in few words and without ids', async () => {
+  it('summarises impediments and remedies in short rows without ids', async () => {
     const rows = cases.flatMap((name) => {
       const input = read(name);
       const output = decide(input);
@@ -49,7 +49,7 @@ describe('explain', () => {
     await expect(`${rows.join('\n')}\n`).toMatchFileSnapshot(new URL('rows.txt', folder).pathname);
   });
 
-  it.each(cases)('says the same of "%s" in both languages, line by line', (name) => {
+  it.each(cases)('gives "%s" the same line structure in both languages', (name) => {
     const input = read(name);
     const output = decide(input);
     const [portuguese = '', english = ''] = languages.map((language) => explain(input, output, { language }));
@@ -58,7 +58,7 @@ describe('explain', () => {
     expect(outline(english)).toEqual(outline(portuguese));
   });
 
-  it.each(cases)('names every person of "%s" once among who may, may not, or is not confirmed', (name) => {
+  it.each(cases)('lists every person of "%s" exactly once as eligible, blocked or uncertain', (name) => {
     const input = read(name);
     const text = explain(input, decide(input), { language: 'en' });
     for (const { id } of input.people)
@@ -75,7 +75,7 @@ describe('explain', () => {
     }
   });
 
-  it('says where the calculation reached its limit', () => {
+  it('states that the computation reached its limit', () => {
     const input = read('many-combinations');
     const output: QuorumOutput = {
       ...decide(input),
@@ -94,7 +94,7 @@ describe('explain', () => {
     expect(text).not.toContain('Shortest ways to reach a quorum');
   });
 
-  it('keeps texts and names from passing for lines of its own', () => {
+  it('strips line breaks from texts and names so that they cannot forge lines', () => {
     const input = read('registry-silent');
     const forged: QuorumInput = {
       ...input,
@@ -109,7 +109,7 @@ describe('explain', () => {
     expect(text).toContain('Ana HÁ QUÓRUM (p1)');
   });
 
-  it('shows money to the last cent and dates in São Paulo', () => {
+  it('formats money to the cent and dates in São Paulo time', () => {
     const input: QuorumInput = {
       ...read('no-rule'),
       at: '2018-12-01T01:30:15.25Z',

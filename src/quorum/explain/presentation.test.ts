@@ -23,7 +23,7 @@ describe('the presentation', () => {
     ['ab cd', 'Assinam a e b, em conjunto; ou c e d, em conjunto'],
     ['ab ac ad ae', 'a assina em conjunto com outros, de 4 maneiras'],
     ['a b c d', 'Há 4 combinações que podem assinar'],
-  ])('says who signs with whom: %s', (sets, headline) => {
+  ])('states in the headline who signs with whom for the combinations %s', (sets, headline) => {
     const alternatives = sets.split(' ').map((id) => ({ id, mandatory: [...id] }));
     const input: QuorumInput = {
       ...explained('on-leave').input,
@@ -34,7 +34,7 @@ describe('the presentation', () => {
     expect(explainInParts(input, decide(input), { language: 'pt-BR' }).presentation.headline).toBe(headline);
   });
 
-  it('calls a gap between two terms a leave, and asks for no renewal', () => {
+  it('describes a gap between two terms as a leave, and suggests no renewal', () => {
     const { input, text } = explained('on-leave');
     expect(text).toContain('afastada até 15/03/2027');
     const groups = input.groups.map((group) => ({
@@ -58,7 +58,7 @@ describe('the presentation', () => {
     });
   });
 
-  it('names exactly the combinations of the decision, and gives everybody a reason', () => {
+  it('lists exactly the combinations of the decision, and gives every person a reason', () => {
     const random = newRandom(7);
     for (let round = 0; round < 1_500; round++) {
       const input = round % 5 === 0 ? randomCase(random, 5) : randomCase2(random);

@@ -15,7 +15,7 @@ const board = (more: Partial<QuorumInput> = {}): QuorumInput =>
   });
 
 describe('forecast', () => {
-  it('says when a term costs the quorum, and that renewing it heals it', () => {
+  it('reports when an ending term loses the quorum, with its renewal as the remedy', () => {
     expect(forecast(board({ context: { party: 'x' } }), { from, days: 90 })).toEqual({
       outlook: 'lost',
       at: '2027-01-01T03:00:00Z',
@@ -32,7 +32,7 @@ describe('forecast', () => {
     });
   });
 
-  it('looks no further than asked, and sees what the law extends', () => {
+  it('reports no loss beyond the horizon, or for a term extended by law', () => {
     expect(forecast(board(), { from, days: 30 })).toEqual({ outlook: 'kept' });
     const extended = board({
       version: 2,
@@ -46,7 +46,7 @@ describe('forecast', () => {
     expect(forecast(extended, { from, days: 90 })).toEqual({ outlook: 'kept' });
   });
 
-  it('names a successor who comes later, and who has no quorum now', () => {
+  it('reports when a successor restores the quorum, and a case that has no quorum now', () => {
     const successor = board({
       groups: [
         {
@@ -70,7 +70,7 @@ describe('forecast', () => {
     });
   });
 
-  it('tells rules that end, powers that end and prohibitions that begin', () => {
+  it('reports ending rules, ending powers and new prohibitions as causes', () => {
     const alone = [{ id: 'a', requires: requires({ A: 1 }) }];
     const base = { groups: [group('A', 'p1')], people: [eligible('p1')] };
     const causes = (input: QuorumInput): unknown => {

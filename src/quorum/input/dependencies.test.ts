@@ -17,11 +17,11 @@ const signs = (company: string, mandatory: string) =>
   rule(`of-${company}`, [{ id: 'a', mandatory: [mandatory] }], { for: company });
 
 describe('a case of version 2', () => {
-  it('is taken as it is', () => {
+  it('accepts a valid version 2 case', () => {
     expect(refused({})).toEqual([]);
   });
 
-  it('is a version of its own: version 1 knows none of its members, and there is no other', () => {
+  it('rejects version 2 fields in a version 1 case, and any version value other than 2', () => {
     const { version: _, ...first } = newCase({ version: 2 });
     const parsed = parseInput({ ...first, facts: [], act: { ...first.act, openAmount: false } });
     expect(parsed.ok ? [] : parsed.violations.map(({ pointer }) => pointer)).toEqual([
@@ -32,7 +32,7 @@ describe('a case of version 2', () => {
     expect(refused({ version: 1 })).toEqual(['/version']);
   });
 
-  it('names facts that exist, each once', () => {
+  it('requires facts to exist and to be listed only once', () => {
     const facts = [{ id: 'f', holds: true }];
     const needing = (...needs: string[]) => [rule('r', [{ id: 'a', requires: requires({ A: 1 }), needs }])];
     expect(refused({ facts, rules: needing('f') })).toEqual([]);
@@ -44,7 +44,7 @@ describe('a case of version 2', () => {
     expect(refused({ facts, rules: [rule('r', [], { unless: ['f'] })] })).toEqual(['/rules/0/unless']);
   });
 
-  it('has grants that end somewhere', () => {
+  it('rejects a membership whose source is missing or circular', () => {
     const source = (person: string) => ({ source: { group: 'A', person } });
     expect(refused(groupOf([{ person: 'p1' }, { person: 'p2', ...source('p1') }]))).toEqual([]);
     expect(refused(groupOf([{ person: 'p1', ...source('p3') }]))).toEqual(['/groups/0/members/0/source']);
@@ -58,7 +58,7 @@ describe('a case of version 2', () => {
     ).toEqual(['/groups/0/members/0/source', '/groups/0/members/1/source']);
   });
 
-  it('has companies that natural people sign for in the end', () => {
+  it('requires every company to be represented, ultimately, by natural persons', () => {
     const base = { groups: [], people: companies };
     const own = rule('r', [{ id: 'a', mandatory: ['c1'] }]);
     expect(refused({ ...base, rules: [own, signs('c1', 'c2'), signs('c2', 'p1')] })).toEqual([]);
@@ -77,7 +77,7 @@ describe('a case of version 2', () => {
     ]);
   });
 
-  it('weighs only people who have a weight, and extends only terms that end', () => {
+  it('requires a weight on all members of a weighted group, and an end on an extended term', () => {
     const rules = [rule('r', [{ id: 'a', requires: [{ group: 'A', min: 'majority', by: 'weight' }] }])];
     expect(refused({ ...groupOf([{ person: 'p1', weight: 1 }]), rules })).toEqual([]);
     expect(refused({ ...groupOf([{ person: 'p1', weight: 1 }, { person: 'p2' }]), rules })).toEqual([
@@ -90,7 +90,7 @@ describe('a case of version 2', () => {
     ]);
   });
 
-  it('has an open amount or a known one', () => {
+  it('rejects an act that has both an open amount and a stated amount', () => {
     const act = { power: 'sign', channel: 'bankline', openAmount: true };
     expect(refused({ act: { ...act, amountCents: null } })).toEqual([]);
     expect(refused({ act: { ...act, amountCents: 5 } })).toEqual(['/act/amountCents']);

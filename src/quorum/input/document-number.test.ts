@@ -9,7 +9,7 @@ describe('document numbers', () => {
     '11.444.777/0001-61',
     '12ABC34501DE35',
     '12.ABC.345/01DE-35',
-  ])('knows %s', (text) => {
+  ])('recognises %s as a CPF or CNPJ', (text) => {
     expect(isDocumentNumber(text)).toBe(true);
   });
 
@@ -25,7 +25,7 @@ describe('document numbers', () => {
     '529.98224725',
     'ord_52998224725',
     '019ab6d2-7c1e-7000-8000-000000000000',
-  ])('takes %s for an opaque id', (text) => {
+  ])('treats %s as an opaque id', (text) => {
     expect(isDocumentNumber(text)).toBe(false);
   });
 });

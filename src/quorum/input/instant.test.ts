@@ -19,7 +19,7 @@ describe('instants (RFC 3339)', () => {
     ['0099-12-31T00:00:00Z', '0099-12-31T00:00:00Z'],
     ['9999-12-31T23:59:59Z', '9999-12-31T23:59:59Z'],
     ['2026-11-22T12:00:00-00:00', '2026-11-22T12:00:00Z'],
-  ])('reads %s as %s', (text, expected) => {
+  ])('parses %s as %s', (text, expected) => {
     expect(utc(text)).toBe(expected);
   });
 
@@ -45,11 +45,11 @@ describe('instants (RFC 3339)', () => {
     ' 2026-11-22T12:00:00Z',
     '２026-11-22T12:00:00Z',
     '',
-  ])('refuses "%s"', (text) => {
+  ])('rejects "%s" as an instant', (text) => {
     expect(parseInstant(text)).toBeUndefined();
   });
 
-  it('agrees with the calendar of the platform on every day of years with a leap day in them or not', () => {
+  it('agrees with Date on every day of leap and non-leap years', () => {
     const days = [1900, 2000, 2023, 2024].flatMap((year) =>
       Array.from({ length: 366 }, (_, day) => Date.UTC(year, 0, 1 + day)),
     );
@@ -59,7 +59,7 @@ describe('instants (RFC 3339)', () => {
     }
   });
 
-  it('orders instants across offsets and by digits of any length', () => {
+  it('orders instants across offsets and with fractions of any length', () => {
     const order = [
       '2026-01-01T00:00:00+01:00',
       '2026-01-01T00:00:00Z',

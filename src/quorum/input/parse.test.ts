@@ -74,7 +74,7 @@ const pointersOf = (text: string): string[] => {
 };
 
 describe('a valid input', () => {
-  it('comes back as it was received, without defaults', () => {
+  it('returns a valid input as received, without defaults', () => {
     const parsed = parseInput(JSON.stringify(valid));
     expect(parsed).toEqual({ ok: true, input: valid });
     expect(parseInput(valid)).toEqual({ ok: true, input: valid });
@@ -121,12 +121,12 @@ describe('a valid input', () => {
         { person: 'p3', from: '2025-12-31T21:00:00-03:00' },
       ],
     ],
-  ])('may have at %s %j', (pointer, value) => {
+  ])('accepts an input with %s set to %j', (pointer, value) => {
     expect(wrongWith(pointer, value)).toEqual([]);
   });
 });
 
-describe('a refused input', () => {
+describe('an invalid input', () => {
   it.each([
     '/at',
     '/act',
@@ -151,7 +151,7 @@ describe('a refused input', () => {
     '/people/0/operator/accountAccess',
     '/people/0/reservations/0/maxCents',
     '/people/0/reservations/0/kind',
-  ])('lacks %s', (pointer) => {
+  ])('rejects an input without %s', (pointer) => {
     expect(wrongWith(pointer)).toContain(pointer);
   });
 
@@ -168,7 +168,7 @@ describe('a refused input', () => {
     ['/people/0/operator/x', 1],
     ['/people/0/reservations/2/maxCents', 1],
     ['/people/0/reservations/1/text', 'x'],
-  ])('has an unknown key %s', (pointer, value) => {
+  ])('rejects the unknown key %s', (pointer, value) => {
     expect(wrongWith(pointer, value)).toEqual([pointer]);
   });
 
@@ -208,11 +208,11 @@ describe('a refused input', () => {
     ['/people/0/reservations/0/kind', 'limit'],
     ['/people/0/reservations/0/maxCents', null],
     ['/people/0/id', 7],
-  ])('has at %s %j', (pointer, value) => {
+  ])('rejects an input with %s set to %j', (pointer, value) => {
     expect(wrongWith(pointer, value)).toContain(pointer);
   });
 
-  it('has ids twice', () => {
+  it('rejects duplicate ids', () => {
     expect(wrongWith('/people/1/id', 'p1')).toContain('/people/1/id');
     expect(wrongWith('/groups/1/id', 'A')).toContain('/groups/1/id');
     expect(wrongWith('/rules/1/id', 'r1')).toEqual(['/rules/1/id']);
@@ -220,7 +220,7 @@ describe('a refused input', () => {
     expect(wrongWith('/rules/0/alternatives/1', one)).toEqual(['/rules/0/alternatives/1/id']);
   });
 
-  it('names groups and people that do not exist', () => {
+  it('rejects references to unknown groups and people', () => {
     expect(wrongWith('/groups/0/members/0/person', 'px')).toEqual(['/groups/0/members/0/person']);
     expect(wrongWith('/rules/0/alternatives/0/requires/0/group', 'X')).toEqual([
       '/rules/0/alternatives/0/requires/0/group',
@@ -234,7 +234,7 @@ describe('a refused input', () => {
     expect(wrongWith('/signed/0', 'px')).toEqual(['/signed/0']);
   });
 
-  it('repeats in signed, unavailable or mandatory', () => {
+  it('rejects duplicates in signed, unavailable or mandatory', () => {
     expect(wrongWith('/signed', ['p4', 'p1', 'p4'])).toEqual(['/signed/2']);
     expect(wrongWith('/unavailable', ['rules', 'rules'])).toEqual(['/unavailable/1']);
     expect(wrongWith('/rules/0/alternatives/0/mandatory', ['p3', 'p3'])).toEqual([
@@ -242,7 +242,7 @@ describe('a refused input', () => {
     ]);
   });
 
-  it('has memberships of one person in one group that overlap', () => {
+  it('rejects overlapping memberships of one person in one group', () => {
     const members = (...spans: [string | null, string | null][]): unknown =>
       spans.map(([from, to]) => ({ person: 'p3', from, to }));
     const [a, b, c] = ['2026-01-01T00:00:00Z', '2026-02-01T00:00:00Z', '2026-03-01T00:00:00Z'];
@@ -266,7 +266,7 @@ describe('a refused input', () => {
     ]);
   });
 
-  it('has spans and bands that cannot be read, which say nothing more', () => {
+  it('reports an invalid date or band bound without follow-on violations', () => {
     const members = [{ person: 'p3' }, { person: 'p3', from: 'soon' }, { person: 'p3', to: 5 }];
     expect(wrongWith('/groups/1/members', members)).toEqual([
       '/groups/1/members/1/from',
@@ -278,7 +278,7 @@ describe('a refused input', () => {
     ]);
   });
 
-  it('has empty spans and bands', () => {
+  it('rejects empty validity intervals and bands', () => {
     const at = '2026-01-01T00:00:00Z';
     expect(wrongWith('/rules/0/from', at)).toEqual([]);
     const same = { person: 'p3', from: at, to: '2025-12-31T21:00:00-03:00' };
@@ -289,23 +289,23 @@ describe('a refused input', () => {
     expect(wrongWith('/rules/0/band', { minCents: 6, maxCents: 5 })).toEqual(['/rules/0/band']);
   });
 
-  it('has an alternative that asks for nobody', () => {
+  it('rejects an alternative that requires nobody', () => {
     expect(wrongWith('/rules/0/alternatives/0', { id: 'a1' })).toEqual(['/rules/0/alternatives/0']);
     expect(wrongWith('/rules/0/alternatives/0', { id: 'a1', requires: [], mandatory: [] })).toEqual([
       '/rules/0/alternatives/0',
     ]);
   });
 
-  it('has alternatives on a rule that forbids or was not read', () => {
+  it('rejects alternatives on a forbidding or unread rule', () => {
     expect(wrongWith('/rules/0/effect', 'forbid')).toEqual(['/rules/0/alternatives']);
     expect(wrongWith('/rules/0/coverage', 'unknown')).toEqual(['/rules/0/alternatives']);
   });
 
-  it('excludes a requester without having one', () => {
+  it('rejects excludesRequester if the input has no requester', () => {
     expect(wrongWith('/requester')).toEqual(['/rules/0/alternatives/0/excludesRequester']);
   });
 
-  it('is too large', () => {
+  it('rejects too many people, groups or rules', () => {
     const people = (count: number): unknown => Array.from({ length: count }, (_, i) => eligible(`p${i}`));
     const groups = (count: number): unknown => [
       ...valid.groups,
@@ -323,7 +323,7 @@ describe('a refused input', () => {
     expect(wrongWith('/rules', rules(201))).toEqual(['/rules']);
   });
 
-  it('has a document number for an id, which the answer does not repeat', () => {
+  it('rejects a CPF used as an id, without repeating it in the violations', () => {
     const text = JSON.stringify(newCase()).replaceAll('"p1"', '"52998224725"');
     const parsed = parseInput(text);
     expect(parsed.ok).toBe(false);
@@ -352,16 +352,16 @@ describe('a refused input', () => {
     ['nothing', '', ['']],
     ['an array', '[]', ['']],
     ['null', 'null', ['']],
-  ])('has %s', (_, json, expected) => {
+  ])('rejects JSON text with %s', (_, json, expected) => {
     expect(pointersOf(json)).toEqual(expected);
   });
 
-  it('takes a pair of surrogates, escaped or not', () => {
+  it('accepts a surrogate pair, escaped or not', () => {
     expect(pointersOf(text.replaceAll('"p1"', '"\\ud83d\\ude00"'))).toEqual([]);
     expect(pointersOf(text.replaceAll('"p1"', '"\u{1f600}"'))).toEqual([]);
   });
 
-  it('is refused as a whole, with everything that is wrong', () => {
+  it('reports all violations of an input at once', () => {
     const input: QuorumInput = structuredClone(valid);
     const broken = {
       ...input,
@@ -375,7 +375,7 @@ describe('a refused input', () => {
     );
   });
 
-  it('says which kinds of reservation there are', () => {
+  it('lists the valid reservation kinds in the violation message', () => {
     const reservations = [{ kind: 'limit' }, null];
     const parsed = parseInput({ ...newCase(), groups: [], rules: [], people: [{ id: 'p1', reservations }] });
     expect(parsed.ok ? [] : parsed.violations.map(({ message }) => message)).toEqual([
@@ -384,7 +384,7 @@ describe('a refused input', () => {
     ]);
   });
 
-  it('is refused with more mistakes than can be told', () => {
+  it('rejects an input with too many violations to list', () => {
     const groups = [{ id: 'A', members: new Array(200_000).fill(0) }];
     const parsed = parseInput({ ...newCase(), groups });
     expect(parsed.ok ? [] : parsed.violations).toContainEqual({
@@ -393,7 +393,7 @@ describe('a refused input', () => {
     });
   });
 
-  it('is refused when it is no JSON at all', () => {
+  it('rejects values that are not JSON', () => {
     for (const value of [undefined, 1n, () => 1, { at: Symbol('x') }])
       expect(parseInput(value).ok).toBe(false);
   });

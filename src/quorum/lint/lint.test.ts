@@ -38,8 +38,8 @@ const short = (findings: Finding[]): string[] =>
 
 const messages = (findings: Finding[]): string => findings.map(({ message }) => message).join('\n');
 
-describe('lint of a sound party', () => {
-  it('finds nothing', () => {
+describe('lint of valid rules', () => {
+  it('reports no findings for valid rules', () => {
     expect(
       lint(subject([rule('r1', { band: { maxCents: 100 } }), rule('r2', { band: { minCents: 100 } })])),
     ).toEqual([]);
@@ -65,7 +65,7 @@ describe('lint of value bands', () => {
     );
   });
 
-  it('finds overlaps, also with a rule without a band', () => {
+  it('finds overlapping bands, including with a rule that has no band', () => {
     expect(short(lint(subject(banded([0, 2000], [1999, null]))))).toEqual([
       'warning band_overlap /rules/1/band',
     ]);
@@ -74,7 +74,7 @@ describe('lint of value bands', () => {
     expect(messages(findings)).toContain('rules r0 and any both cover acts from BRL 0.00 to under BRL 20.00');
   });
 
-  it('looks at each channel and product apart, and says in which', () => {
+  it('checks each channel and product separately, and names them in the finding', () => {
     const findings = lint(
       subject([
         rule('desk', { channels: ['desk'], band: { maxCents: 1000 } }),
@@ -93,7 +93,7 @@ describe('lint of value bands', () => {
     );
   });
 
-  it('leaves out prohibitions and rules that are not valid now, and lets unread rules cover', () => {
+  it('ignores prohibitions and expired rules, and counts unread rules as covering their band', () => {
     expect(
       short(
         lint(
@@ -110,7 +110,7 @@ describe('lint of value bands', () => {
 });
 
 describe('lint of groups and people', () => {
-  it('finds groups that are empty or smaller than a minimum, with the members of now', () => {
+  it('finds groups whose current membership is empty or below a minimum', () => {
     const groups = [group('A', 'p1', { person: 'p2', to: '2026-01-01T00:00:00Z' }), group('B')];
     const alternatives: Alternative[] = [
       { id: 'good', requires: [{ group: 'A', min: 1 }] },
@@ -131,13 +131,13 @@ describe('lint of groups and people', () => {
     );
   });
 
-  it('counts a mandatory person as having a place', () => {
+  it('does not report a mandatory person as being in no group', () => {
     const alternatives: Alternative[] = [{ id: 'a', requires: [{ group: 'A', min: 1 }], mandatory: ['p9'] }];
     const findings = lint(subject([rule('r', { alternatives })], undefined, { p8: [], p9: [] }));
     expect(short(findings)).toEqual(['warning person_in_no_group /people/2']);
   });
 
-  it('warns of the two readings where a mandatory person is in the group', () => {
+  it('warns in version 1 if a mandatory person also counts towards a group requirement', () => {
     const alternatives: Alternative[] = [{ id: 'a', requires: [{ group: 'A', min: 1 }], mandatory: ['p1'] }];
     const findings = lint(subject([rule('r', { alternatives })]));
     expect(short(findings)).toEqual(['warning mandatory_fills_place /rules/0/alternatives/0/requires/0']);
@@ -146,7 +146,7 @@ describe('lint of groups and people', () => {
     expect(short(lint(second))).toEqual([]);
   });
 
-  it('tells an unread restriction, which holds back everything, from an unread rule', () => {
+  it('reports an unread restriction as an error and an unread permitting rule as a warning', () => {
     const unread = { coverage: 'unknown' as const, alternatives: [] };
     expect(
       short(lint(subject([rule('a'), rule('b', unread), rule('c', { ...unread, effect: 'forbid' })]))),
@@ -154,7 +154,7 @@ describe('lint of groups and people', () => {
   });
 });
 
-describe('lint of what can be satisfied', () => {
+describe('lint of satisfiability', () => {
   it('finds a rule that nobody can satisfy although every count is met', () => {
     const apart: Alternative[] = [
       { id: 'pair', requires: [{ group: 'A', min: 2 }], notTogether: [['p1', 'p2']] },
@@ -171,7 +171,7 @@ describe('lint of what can be satisfied', () => {
     expect(findings[0]?.message).toContain('(not_together; overlap)');
   });
 
-  it('finds a rule that only reservations keep from everyone', () => {
+  it('finds a rule that nobody can satisfy because of reservations', () => {
     const limited: Reservation[] = [{ kind: 'value_limit', maxCents: 99 }];
     const reserved = { p1: limited, p2: [{ kind: 'suspended' as const }] };
     expect(short(lint(subject([rule('r', { band: { minCents: 0 } })], undefined, reserved)))).toEqual([]);
@@ -185,7 +185,7 @@ describe('lint of what can be satisfied', () => {
     expect(short(findings)).toEqual(['warning nobody_eligible /rules/1']);
   });
 
-  it('finds alternatives that another makes redundant, and keeps the first of two that are the same', () => {
+  it('finds redundant alternatives, and keeps the first of two equivalent ones', () => {
     const alternatives: Alternative[] = [
       { id: 'one', requires: [{ group: 'A', min: 1 }] },
       { id: 'two', requires: [{ group: 'A', min: 2 }] },
@@ -201,7 +201,7 @@ describe('lint of what can be satisfied', () => {
     ]);
   });
 
-  it('compares across rules only where the other rule applies as well', () => {
+  it('reports redundancy across rules only if the other rule covers the same acts', () => {
     const two: Alternative[] = [{ id: 'two', requires: [{ group: 'A', min: 2 }] }];
     const redundant = (other: Partial<Rule>, strict: Partial<Rule> = {}): string[] =>
       short(lint(subject([rule('lenient', other), rule('strict', { alternatives: two, ...strict })]))).filter(
@@ -222,10 +222,10 @@ describe('lint of what can be satisfied', () => {
   });
 });
 
-describe('lint of endings', () => {
+describe('lint of expiry dates', () => {
   const ending = '2026-11-30T00:00:00-03:00';
 
-  it('says when quorum is lost and by what', () => {
+  it('reports when quorum is lost and which expiry causes it', () => {
     const findings = lint(subject([rule('r')], [group('A', { person: 'p1', to: ending })]), 30);
     expect(short(findings)).toEqual(['error quorum_ends /groups/0/members/0/to']);
     expect(findings[0]?.message).toBe(
@@ -233,7 +233,7 @@ describe('lint of endings', () => {
     );
   });
 
-  it('is quiet where another member remains, the membership is renewed, or the end is too far', () => {
+  it('reports no error if another member remains, the membership is renewed, or the end is beyond the horizon', () => {
     const end = { person: 'p1', to: ending };
     const of = (...members: (string | Group['members'][number])[]): string[] =>
       short(lint(subject([rule('r')], [group('A', ...members)]), 30));
@@ -246,7 +246,7 @@ describe('lint of endings', () => {
     expect(of({ person: 'p1', to: '2026-12-22T12:00:00.000000001-03:00' })).toEqual([]);
   });
 
-  it('follows rules, reservations and prohibitions, and names the amounts', () => {
+  it('reports losses caused by rules, reservations and prohibitions, with the affected amounts', () => {
     const until: Reservation[] = [{ kind: 'validity', to: ending }];
     const findings = lint(
       subject(
@@ -284,7 +284,7 @@ describe('lint of endings', () => {
     );
   });
 
-  it('blames, of what ends together, only what costs the quorum', () => {
+  it('attributes a loss only to those simultaneous expiries that cause it', () => {
     const groups = [group('A', { person: 'p1', to: ending }), group('B', { person: 'p2', to: ending })];
     expect(short(lint(subject([rule('r')], groups), 30))).toEqual([
       'error quorum_ends /groups/0/members/0/to',
@@ -303,13 +303,13 @@ describe('parseLintSubject', () => {
   const read = (value: unknown, more: { at?: string } = {}) =>
     parseLintSubject(typeof value === 'string' ? value : JSON.stringify(value), { now: at, ...more });
 
-  it('takes rules and groups alone, with everyone they name', () => {
+  it('accepts only rules and groups, and derives the people from them', () => {
     const alternatives: Alternative[] = [{ id: 'a', mandatory: ['p9'], excludesRequester: true }];
     const parsed = read({ groups: [group('A', 'p1')], rules: [rule('r', { alternatives })] });
     expect(parsed).toMatchObject({ ok: true, subject: { at, people: [{ id: 'p1' }, { id: 'p9' }] } });
   });
 
-  it('takes a whole input, its instant, or another one', () => {
+  it('accepts a whole quorum input, with its own instant or an override', () => {
     const whole = {
       at: '2026-01-01T00:00:00Z',
       act: { power: 'x', amountCents: 1, channel: 'c' },
@@ -322,7 +322,7 @@ describe('parseLintSubject', () => {
     expect(read(whole, { at })).toMatchObject({ ok: true, subject: { at } });
   });
 
-  it('refuses what a decision would refuse, with the pointers of the file', () => {
+  it('rejects the same input as a decision would, with pointers into the file', () => {
     expect(read({ groups: [], rules: [rule('r', { band: { minCents: 5, maxCents: 5 } })] })).toMatchObject({
       ok: false,
       violations: expect.arrayContaining([

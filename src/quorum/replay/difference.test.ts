@@ -4,7 +4,7 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { differencesOf } from './difference.ts';
 
 describe('differencesOf', () => {
-  it('names each place once, with both values', () => {
+  it('reports each differing pointer once, with both values', () => {
     expect(
       differencesOf(
         { same: [1, { a: null }], changed: { 'a/b~': 1 }, shorter: [1, 2], gone: false, kind: [] },
@@ -19,7 +19,7 @@ describe('differencesOf', () => {
     ]);
   });
 
-  it('finds nothing exactly where the values are equal', () => {
+  it('returns no differences exactly if the values are equal', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (a, b) => {
         expect(differencesOf(a, structuredClone(a))).toEqual([]);

@@ -36,7 +36,7 @@ const verdicts = (results: ReplayResult[]): string[] =>
   );
 
 describe('replay', () => {
-  it('says who gains, who loses and who keeps the verdict', async () => {
+  it('reports which cases gain, lose or keep quorum', async () => {
     const cases = [1, 2, 3].map((members) => caseOf(members, [rule(members === 1 ? 2 : 1)]));
     expect(verdicts(await run(cases, { rules: [rule(3)] }))).toEqual([
       '1 no_quorum → no_quorum: same',
@@ -62,7 +62,7 @@ describe('replay', () => {
     ]);
   });
 
-  it('says who can sign now and could not, where the verdict stays', async () => {
+  it('reports the gained and lost combinations if the verdict is unchanged', async () => {
     const president: Rule = { ...rule(1), alternatives: [{ id: 'p', mandatory: ['p1'] }] };
     const change = { rules: [president, { ...rule(1), id: 'r2' }] };
     const [result] = await run([caseOf(2, [president])], change);
@@ -76,7 +76,7 @@ describe('replay', () => {
     expect(back).toMatchObject({ effect: 'combinations', combinations: { gained: [], lost: [['p2']] } });
   });
 
-  it('decides by version 2 under rules of version 2', async () => {
+  it('decides a version 1 case as version 2 if the new rules are version 2', async () => {
     const together: Rule = {
       ...rule(1),
       alternatives: [{ id: 'a', mandatory: ['p1'], requires: [{ group: 'A', min: 1 }] }],
@@ -85,19 +85,19 @@ describe('replay', () => {
     expect(result).toMatchObject({ effect: 'combinations', combinations: { lost: [['p1']], gained: [] } });
   });
 
-  it('takes stored text as it is', async () => {
+  it('accepts stored inputs as JSON text', async () => {
     const input = JSON.stringify(caseOf(1, [rule(1)]));
     expect(verdicts(await run([input], { rules: [] }))).toEqual(['1 quorum → no_quorum: lost']);
   });
 
-  it('replaces groups only where the change brings them', async () => {
+  it('replaces the groups if the change includes them', async () => {
     const cases = [caseOf(2, [rule(2)])];
     expect(
       verdicts(await run(cases, { rules: [rule(2)], groups: [{ id: 'A', members: [{ person: 'p1' }] }] })),
     ).toEqual(['1 quorum → no_quorum: lost']);
   });
 
-  it('knows nothing of people whom the case did not ask about', async () => {
+  it('treats people who are not in the stored case as uncertain', async () => {
     const cases = [caseOf(1, [rule(1)])];
     const groups = [{ id: 'A', members: [{ person: 'p1' }, { person: 'p2' }] }];
     expect(verdicts(await run(cases, { rules: [rule(2)], groups }))).toEqual([
@@ -108,7 +108,7 @@ describe('replay', () => {
     expect(verdicts(await run(cases, { rules: [mandatory] }))).toEqual(['1 quorum → undetermined: lost']);
   });
 
-  it('reports what cannot be decided and goes on', async () => {
+  it('reports an invalid case and continues with the next', async () => {
     const cases = [
       '{',
       caseOf(1, [rule(1)]),
@@ -124,7 +124,7 @@ describe('replay', () => {
     });
   });
 
-  it('counts transitions', async () => {
+  it('counts the verdict transitions in the summary', async () => {
     const cases = [1, 2, 2, 3].map((members) => caseOf(members, [rule(2)]));
     const { summary, count } = newReplaySummary();
     for await (const result of replay([...cases, ''], { rules: [rule(3)] })) count(result);
@@ -138,7 +138,7 @@ describe('replay', () => {
     });
   });
 
-  it('gives the same results, in order, on threads, and reads no further ahead than a few batches', async () => {
+  it('gives the same results in order with worker threads, and reads only a few batches ahead', async () => {
     const textOf = (index: number): string =>
       JSON.stringify(caseOf((index % 4) + 1, [rule((index % 3) + 1)], `ord_${index}`));
     let read = 0;
@@ -154,7 +154,7 @@ describe('replay', () => {
     expect(read).toBeLessThan(600 + 6 * 256);
   });
 
-  it('stops when it is told to', async () => {
+  it('stops when its signal is aborted', async () => {
     const abort = new AbortController();
     const cases = Array.from({ length: 600 }, () => caseOf(1, [rule(1)]));
     const taking = async (): Promise<void> => {
@@ -164,7 +164,7 @@ describe('replay', () => {
     await expect(taking()).rejects.toThrow(/abort/i);
   });
 
-  it('agrees with deciding the changed input by hand', async () => {
+  it('agrees with deciding the changed input directly', async () => {
     const input = caseOf(3, [rule(3)]);
     const change = { rules: [rule(2)] };
     const [result] = await run([input], change);
@@ -176,7 +176,7 @@ describe('replay', () => {
 });
 
 describe('parseChange', () => {
-  it('reads rules alone, and rules with groups', () => {
+  it('parses a change with rules only, or with rules and groups', () => {
     expect(parseChange(JSON.stringify({ rules: [rule(1)] }))).toEqual({
       ok: true,
       change: { rules: [rule(1)] },
@@ -196,7 +196,7 @@ describe('parseChange', () => {
     ['{"rules":[],"rules":[]}', '/rules'],
     [JSON.stringify({ rules: [rule(0)] }), '/rules/0/alternatives/0/requires/0/min'],
     [JSON.stringify({ rules: [rule(1, 'B')], groups: [] }), '/rules/0/alternatives/0/requires/0/group'],
-  ])('refuses %s', (text, pointer) => {
+  ])('rejects the invalid change %s', (text, pointer) => {
     const parsed = parseChange(text);
     expect(parsed.ok ? [] : parsed.violations.map((violation) => violation.pointer)).toContain(pointer);
   });

@@ -11,12 +11,12 @@ const made = (...args: Parameters<typeof fromTemplate>) => {
 };
 
 describe('templates', () => {
-  it('are the twenty usual clauses', () => {
+  it('lists twenty templates', () => {
     expect(listTemplates()).toHaveLength(20);
   });
 
   it.each(listTemplates().map(({ id }) => id))(
-    '%s shows who could sign, and has nothing that lint finds wrong',
+    'generates signers and rules without lint errors from template %s',
     (id) => {
       const { rules, signers } = made(id, {});
       expect(signers.length).toBeGreaterThan(0);
@@ -31,7 +31,7 @@ describe('templates', () => {
     },
   );
 
-  it('can be declared in an order where version 1 of the contract lets the same people sign', () => {
+  it('gives the same signers under contract version 1 for every declarable template', () => {
     const declarable = listTemplates().filter((one) => one.declarable);
     expect(declarable).toHaveLength(12);
     for (const { id } of declarable) {
@@ -51,7 +51,7 @@ describe('templates', () => {
     }
   });
 
-  it('takes two people for the president together with another director', () => {
+  it('requires two people for the president together with another director', () => {
     const { signers } = made('presidente-com-outro-diretor', {
       presidente: ['pres'],
       diretores: ['pres', 'ana', 'bia'],
@@ -62,7 +62,7 @@ describe('templates', () => {
     ]);
   });
 
-  it('tells acts apart at the limit, which belongs to the smaller ones', () => {
+  it('splits acts at the limit, which is included in the lower band', () => {
     const { signers } = made('isoladamente-ate-o-limite', { administradores: ['ana', 'bia'], limite: 100 });
     expect(signers.map(({ range, coalitions }) => ({ range, coalitions }))).toEqual([
       { range: { minCents: 0, maxCents: 101 }, coalitions: [['ana'], ['bia']] },
@@ -70,17 +70,17 @@ describe('templates', () => {
     ]);
   });
 
-  it('names the document that an act waits for', () => {
+  it('lists the facts that must be on record before an act can be signed', () => {
     const { signers } = made('com-aprovacao-acima-do-limite', { diretores: ['ana', 'bia'], limite: 100 });
     expect(signers.map(({ facts }) => facts)).toEqual([[], ['aprovacao-do-conselho']]);
   });
 
-  it('does not say "nobody" where there are too many people to find out', () => {
+  it('reports an unknown total, not zero, if there are too many people to count the combinations', () => {
     const socios = Array.from({ length: 40 }, (_, index) => `s${index}:${((index * 7919) % 97) + 1}`);
     expect(made('maioria-do-capital', { socios }).signers[0]?.total).toBeNull();
   });
 
-  it('refuses names and parameters that are none', () => {
+  it('rejects unknown templates and invalid parameters', () => {
     const pointers = (...args: Parameters<typeof fromTemplate>) => {
       const result = fromTemplate(...args);
       return result.ok ? [] : result.violations.map(({ pointer }) => pointer);

@@ -19,13 +19,13 @@ const endless = bytesOf({ cases: new Array(1_000).fill(hard) });
 const decisions = openDecisions({ most: 2 });
 afterAll(() => decisions.close());
 
-it('answers many small bodies, each its own', async () => {
+it('returns the matching response for each of many small concurrent bodies', async () => {
   const asked = Array.from({ length: 70 }, (_, index) => newCase({ context: { index } }));
   const answers = await Promise.all(asked.map((one) => decisions.answer('one', bytesOf(one))));
   expect(answers).toEqual(asked.map((one) => ({ text: canonicalJson(decide(one)) })));
 });
 
-it('decides what the product itself asks, small or large, and refuses what is no input', async () => {
+it('decides small and large internal inputs, and returns null for an invalid one', async () => {
   for (const input of [small, hard])
     expect(await decisions.decide('one', input)).toEqual({
       input: canonicalJson(input),
@@ -35,7 +35,7 @@ it('decides what the product itself asks, small or large, and refuses what is no
     expect(await decisions.decide('one', { ...small, people, rules: [{ id: '' }] as never })).toBeNull();
 });
 
-it('says that the decision itself failed, which nothing but another release will mend', async () => {
+it('throws DecisionFailure if the decision itself fails', async () => {
   let reads = 0;
   const input = {
     ...small,
@@ -47,7 +47,7 @@ it('says that the decision itself failed, which nothing but another release will
   await expect(decisions.decide('one', input)).rejects.toThrow(DecisionFailure);
 });
 
-it('explains decisions as they are, and leaves the long work of it to a thread', async () => {
+it('explains decisions correctly, and offloads an expensive explanation to a worker thread', async () => {
   const refused = largeCase(newRandom(0), {
     people: 20,
     groups: 6,
@@ -70,7 +70,7 @@ it('explains decisions as they are, and leaves the long work of it to a thread',
   );
 });
 
-it('leaves to a thread what is small, where there is much of it', async () => {
+it('offloads small explanations to a worker thread if there are many at once', async () => {
   const input = largeCase(newRandom(1), {
     people: 12,
     groups: 4,
@@ -90,7 +90,7 @@ it('leaves to a thread what is small, where there is much of it', async () => {
 it.each([
   ['in its text', `{${'"a":1,'.repeat(2_000)}"a":1}`],
   ['in its form', `{${Array.from({ length: 2_000 }, (_, index) => `"k${index}":1`).join(',')}}`],
-])('hands over a hundred of the violations %s', async (_, body) => {
+])('returns only 100 violations for a body with many errors %s', async (_, body) => {
   const answer = await decisions.answer('one', Buffer.from(body));
   expect('refused' in answer && answer.refused).toHaveLength(100);
 });
@@ -109,7 +109,7 @@ it('serves clients in rotation when all threads are busy', async () => {
   expect(order.join('')).toBe('aabcaa');
 });
 
-it('leaves a thread to others, whatever one client asks for, and refuses what waits beyond all measure', async () => {
+it('keeps a thread free for other clients, and rejects a client whose queue is too large', async () => {
   const gone = new AbortController();
   const greedy = Array.from({ length: 2 }, () => decisions.answer('greedy', endless, gone.signal));
   const ends = Promise.allSettled(greedy);
@@ -124,7 +124,7 @@ it('leaves a thread to others, whatever one client asks for, and refuses what wa
   expect((await ends).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
 });
 
-it('stops a body that takes more than one may, and does those behind it; closed, it rejects what was open and starts anew for the next', async () => {
+it('stops a body that exceeds the CPU limit and continues with the next; on close, rejects pending work and can be reused', async () => {
   const strict = openDecisions({ most: 2, cpuSeconds: 0.1 });
   const stopped = strict.answer('one', endless);
   const behind = strict.answer('one', bytesOf(small));

@@ -37,7 +37,7 @@ const LEAST: readonly (readonly [string, number])[] = [
 ];
 
 describe('version 2', () => {
-  it('agrees with trying everything', () => {
+  it('agrees with brute force on random cases', () => {
     // Canonical JSON rejects values that JSON cannot represent, such as an undefined property.
     const decideAsText = (input: QuorumInput): QuorumOutput => JSON.parse(canonicalJson(decide(input)));
     const { disagreements, tally } = compareDeciders([250, 350], decideAsText, decideByBruteForce2);
@@ -45,7 +45,7 @@ describe('version 2', () => {
     for (const [what, least] of LEAST) expect(tally[what] ?? 0, what).toBeGreaterThanOrEqual(least);
   });
 
-  it('decides a case of version 1 as version 1 does, but for what only it can say', () => {
+  it('decides an upgraded version 1 case as version 1 does, apart from fields specific to version 2', () => {
     for (let seed = 0; seed < runs(50); seed++) {
       const input = randomCase(newRandom(seed));
       const first = decide(input);
