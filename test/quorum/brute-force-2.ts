@@ -102,7 +102,7 @@ export const decideByBruteForce2 = (input: QuorumInput): QuorumOutput => {
 type World = { input: QuorumInput; at: number; done: ReadonlySet<string> };
 
 /** Memoises a function per world, since the same results are needed repeatedly while subsets are tried. */
-const remembering = <T>(work: (world: World, key: readonly string[]) => T) => {
+const memoise = <T>(work: (world: World, key: readonly string[]) => T) => {
   const known = new WeakMap<World, Map<string, T>>();
   return (world: World, ...key: string[]): T => {
     const own = known.get(world) ?? new Map<string, T>();
@@ -176,7 +176,7 @@ const heldBy = (
 
 type Member = { isRegistered: boolean; status: PersonStatus; reasons: MembershipReason[] };
 
-const membership = remembering((world, [group = '', person = '']): Member => {
+const membership = memoise((world, [group = '', person = '']): Member => {
   const { input, at } = world;
   const all = (input.groups.find(({ id }) => id === group)?.members ?? []).filter((m) => m.person === person);
   const current = all.find((one) => isWithin(one, at));
@@ -228,7 +228,7 @@ const isCompany = ({ input }: World, id: string): boolean =>
   input.people.some((one) => one.id === id && one.company === true);
 
 /** Returns a person's status from their own reservations and operator record, ignoring a company's rules. */
-const personal = remembering((world, [id = '']): { status: PersonStatus; reasons: PersonReason[] } => {
+const personal = memoise((world, [id = '']): { status: PersonStatus; reasons: PersonReason[] } => {
   const person = world.input.people.find((one) => one.id === id);
   const held = heldBy(world, person?.reservations, (reservation) => ({
     person: id,
@@ -491,7 +491,7 @@ const withoutPairs = (world: World): World => ({
 });
 
 /** Maximum number of possible repairs for which every subset is tried. */
-const MOST_REPAIRS = 6;
+const MAX_REPAIRS = 6;
 
 /** Returns the nearest repair sets, or undefined if there are too many repairs to try. */
 const nearestOf = (
@@ -521,7 +521,7 @@ const nearestOf = (
       }),
     ),
   ];
-  if (possible.length > MOST_REPAIRS) return undefined;
+  if (possible.length > MAX_REPAIRS) return undefined;
   const places = subsets(possible.map((_, place) => String(place))).sort(
     (a, b) =>
       a.length - b.length ||

@@ -38,7 +38,7 @@ export const textOfRows = (rows: readonly ChangedRow[]): Buffer[] =>
 export const readChanges = async (server: SqlServer, table: PlanTable, since: string): Promise<Changes> => {
   const reading = newReadProgress();
   const sql = `SELECT ${sourceColumns(table)}, ${changedKeyNames(table).join(', ')} FROM ${changedRowsSql(table, since, 'LEFT JOIN')}`;
-  const placeOf = keyPositionReader(table);
+  const keyPositionOf = keyPositionReader(table);
   const [width, keyAt] = [table.columns.length, keyColumns(table)[0]?.at ?? 0];
   const rows = new Map<string, ChangedRow>();
   for await (const block of server.read(sql, reading, { unstorable: unstorableRules(table) }))
@@ -50,7 +50,7 @@ export const readChanges = async (server: SqlServer, table: PlanTable, since: st
         rows.set(JSON.stringify(tracked), { key: tracked, line: undefined });
       if (fields[keyAt] === '\\N') continue;
       const line = fields.slice(0, width).join('\t');
-      rows.set(JSON.stringify(placeOf(line)), { key: placeOf(line), line });
+      rows.set(JSON.stringify(keyPositionOf(line)), { key: keyPositionOf(line), line });
     }
   const compare = keyPositionComparator(table);
   return {
@@ -83,17 +83,17 @@ export async function* patchText(
   rows: readonly ChangedRow[],
 ): AsyncGenerator<Buffer> {
   const compare = keyPositionComparator(table);
-  const placeOf = keyPositionReader(table);
+  const keyPositionOf = keyPositionReader(table);
   let next = 0;
   for await (const block of alignToRows(text)) {
     const parts: Buffer[] = [];
     let rest = block;
     for (let row = rows[next]; row; row = rows[++next]) {
       const { key } = row;
-      const start = cutAt(rest, (line) => compare(placeOf(line), key) >= 0);
+      const start = cutAt(rest, (line) => compare(keyPositionOf(line), key) >= 0);
       if (start === rest.length) break;
       const end = rest.indexOf(10, start) + 1;
-      const isReplaced = compare(placeOf(rest.toString('utf8', start, end - 1)), key) === 0;
+      const isReplaced = compare(keyPositionOf(rest.toString('utf8', start, end - 1)), key) === 0;
       parts.push(rest.subarray(0, start), ...textOfRows([row]));
       rest = rest.subarray(isReplaced ? end : start);
     }

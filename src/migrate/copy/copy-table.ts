@@ -63,12 +63,12 @@ export const requireAccepted = ({ accepted }: Plan, table: PlanTable, losses: Lo
 const readSpan = (deps: CopyDeps, server: SqlServer, table: PlanTable, span: Span) => {
   const reading = newReadProgress();
   let counted: Losses[] = [];
-  let told = 0;
+  let reportedRows = 0;
   return {
     text: sourceText(server, table, span, { reading, blockBytes: Math.min(deps.rangeBytes, 1 << 20) }),
     newLosses: (): LossesByColumn => {
-      deps.progress?.(reading.rows - told);
-      told = reading.rows;
+      deps.progress?.(reading.rows - reportedRows);
+      reportedRows = reading.rows;
       const losses = lossesOf(table, reading, counted);
       counted = structuredClone(reading.losses);
       requireAccepted(deps.plan, table, losses);
@@ -148,28 +148,28 @@ export const stageRest = async (
     load: (loadable: LoadableRange) => Promise<unknown>;
   },
 ): Promise<void> => {
-  const placeOf = keyPositionReader(table);
-  const note = async (
+  const keyPositionOf = keyPositionReader(table);
+  const stageAndRecord = async (
     blocks: readonly Buffer[],
     { before, losses }: { before: StagedRange | undefined; losses: LossesByColumn },
   ): Promise<LoadableRange> => {
     const { lastLine, ...staged } = await stageText({ store, journal }, table, blocks);
     await failpoint?.('staged');
-    const upTo = table.key.length > 0 ? placeOf(lastLine) : null;
+    const upTo = table.key.length > 0 ? keyPositionOf(lastLine) : null;
     const range = { ...staged, losses, number: (before?.number ?? 0) + 1, upTo };
     await recordRange(journal, table, range);
     await failpoint?.('noted');
     const span = { after: before?.upTo ?? undefined, upTo: upTo ?? undefined };
     return { range, span, text: () => blocks };
   };
-  let noted: Promise<Pick<LoadableRange, 'range'> | undefined> = Promise.resolve(last && { range: last });
+  let recorded: Promise<Pick<LoadableRange, 'range'> | undefined> = Promise.resolve(last && { range: last });
   const loading: Promise<unknown>[] = [];
   try {
     for await (const blocks of coalesceBlocks(text, rangeBytes)) {
       const losses = newLosses();
       // Chained so that, if recording one range fails, no later range is recorded.
-      const next = noted.then((before) => note(blocks, { before: before?.range, losses }));
-      noted = next;
+      const next = recorded.then((before) => stageAndRecord(blocks, { before: before?.range, losses }));
+      recorded = next;
       const loaded = next.then(load);
       loaded.catch(() => {});
       loading.push(loaded);

@@ -146,7 +146,7 @@ export const deleteRanges = (journal: Journal, { source }: PlanTable, from: numb
     await tx.query('UPDATE migration_tables SET complete = false WHERE migration = $1 AND source = $2', of);
   });
 
-const noteInTable = (
+const updateTableJournal = (
   journal: Journal,
   { source }: PlanTable,
   [column, value]: [column: 'version' | 'complete', value: string | boolean | null],
@@ -164,11 +164,11 @@ export const recordTrackingVersion = (
   journal: Journal,
   table: PlanTable,
   version: string | null,
-): Promise<unknown> => noteInTable(journal, table, ['version', version]);
+): Promise<unknown> => updateTableJournal(journal, table, ['version', version]);
 
 /** Records that the table was read to its end. */
 export const markComplete = (journal: Journal, table: PlanTable): Promise<unknown> =>
-  noteInTable(journal, table, ['complete', true]);
+  updateTableJournal(journal, table, ['complete', true]);
 
 /**
  * The installation's cached copy of a migration's state, used by `status` and the API. The record in the

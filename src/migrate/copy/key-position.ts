@@ -67,10 +67,10 @@ export const sourceLiteral = ({ type }: Pick<PlanColumn, 'type'>, value: string)
  * Builds a T-SQL condition for rows after (`>`) or up to (`<=`) a key position. T-SQL has no row comparison,
  * so it is expanded column by column.
  */
-const sourceCondition = (table: PlanTable, place: KeyPosition, side: '>' | '<='): string => {
+const sourceCondition = (table: PlanTable, position: KeyPosition, side: '>' | '<='): string => {
   const parts = keyColumns(table).map(({ column }, at) => ({
     order: sourceOrder(column),
-    literal: sourceLiteral(column, place[at] ?? ''),
+    literal: sourceLiteral(column, position[at] ?? ''),
   }));
   const alternatives = parts.map(({ order, literal }, at) => {
     const before = parts.slice(0, at).map((part) => `${part.order} = ${part.literal}`);
@@ -117,11 +117,11 @@ export const targetColumns = (table: PlanTable): string =>
 export const targetCondition = (table: PlanTable, { after, upTo }: Span): string => {
   const keys = keyColumns(table);
   const row = `ROW(${keys.map(({ column }) => targetOrder(column)).join(', ')})`;
-  const place = (values: KeyPosition): string =>
+  const position = (values: KeyPosition): string =>
     `ROW(${keys.map(({ column }, at) => `${escapeLiteral(values[at] ?? '')}::${column.targetType}`).join(', ')})`;
   const conditions = [
-    ...(after ? [`${row} > ${place(after)}`] : []),
-    ...(upTo ? [`${row} <= ${place(upTo)}`] : []),
+    ...(after ? [`${row} > ${position(after)}`] : []),
+    ...(upTo ? [`${row} <= ${position(upTo)}`] : []),
   ];
   return conditions.length > 0 ? conditions.join(' AND ') : 'true';
 };
@@ -156,10 +156,10 @@ export const targetQuery = (table: PlanTable, span: Span = {}): string => {
 
 /** Returns a function that reads the key position of a line of COPY text. */
 export const keyPositionReader = (table: PlanTable): ((line: string) => KeyPosition) => {
-  const places = keyColumns(table).map(({ at }) => at);
+  const indexes = keyColumns(table).map(({ at }) => at);
   return (line) => {
     const fields = fieldsOf(line);
-    return places.map((at) => fields[at] ?? '');
+    return indexes.map((at) => fields[at] ?? '');
   };
 };
 

@@ -28,13 +28,13 @@ export async function* splitAt(
   blocks: AsyncIterable<Buffer>,
 ): AsyncGenerator<[part: number, piece: Buffer]> {
   const compare = keyPositionComparator(table);
-  const placeOf = keyPositionReader(table);
+  const keyPositionOf = keyPositionReader(table);
   let part = 0;
   for await (const block of blocks) {
     let rest = block;
     for (let end = ends[part]; end !== undefined; end = ends[++part]) {
       const place = end;
-      const isBehind = (line: string): boolean => compare(placeOf(line), place) > 0;
+      const isBehind = (line: string): boolean => compare(keyPositionOf(line), place) > 0;
       if (!isBehind(lastLineOf(rest))) break;
       const cut = cutAt(rest, isBehind);
       if (cut > 0) yield [part, rest.subarray(0, cut)];
@@ -57,8 +57,8 @@ const differingRanges = async (
   const ends = endsOf(ranges);
   const hashes = Array.from({ length: ends.length + 1 }, () => createHash('sha256'));
   for await (const [part, piece] of splitAt(table, ends, blocks)) hashes[part]?.update(piece);
-  const ofNothing = createHash('sha256').digest('hex');
-  return hashes.flatMap((each, at) => (each.digest('hex') === (ranges[at]?.sha256 ?? ofNothing) ? [] : [at]));
+  const emptyHash = createHash('sha256').digest('hex');
+  return hashes.flatMap((each, at) => (each.digest('hex') === (ranges[at]?.sha256 ?? emptyHash) ? [] : [at]));
 };
 
 /** Returns the indexes of the ranges whose rows in the source differ from the staged copy. */

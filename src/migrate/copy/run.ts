@@ -120,7 +120,7 @@ const transform = (target: Target, files: readonly PlanSql[]): Promise<void> =>
   });
 
 /** Records in the interval ledger that the target has the source's data up to the start of this run. */
-const noteWindow = async (
+const recordWindow = async (
   tx: Tx,
   { runId, fence, at }: LeasedRun,
   { name, version }: { name: string; version: string | null },
@@ -216,7 +216,7 @@ export const copyAll = async (
     await changeTarget(target, (tx) => runFile(tx, 'identities and sequences', sql));
   if (!conflict) await transform(target, files.transform);
   await stage('transform', 'to');
-  await advance(held, 'settle', { also: (tx) => noteWindow(tx, run, { name: plan.name, version }) });
+  await advance(held, 'settle', { also: (tx) => recordWindow(tx, run, { name: plan.name, version }) });
   return { model, version, counters, changes, conflict };
 };
 

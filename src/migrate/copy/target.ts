@@ -127,11 +127,11 @@ const replaceRanges = (target: Target, table: PlanTable, ranges: readonly Loadab
             `but the target inserted ${taken}. Run the command again`,
           1,
         );
-      await noteRangeIn(tx, target, table, range);
+      await recordRangeIn(tx, target, table, range);
     }
   });
 
-const noteRangeIn = (
+const recordRangeIn = (
   tx: Tx,
   { migration }: Target,
   { source }: PlanTable,
@@ -145,7 +145,7 @@ const noteRangeIn = (
 
 /** Records that the target has a range that another tool loaded. */
 export const markLoaded = (target: Target, table: PlanTable, range: StagedRange): Promise<unknown> =>
-  changeTarget(target, (tx) => noteRangeIn(tx, target, table, range));
+  changeTarget(target, (tx) => recordRangeIn(tx, target, table, range));
 
 /** Makes the next run load these ranges again. */
 export const markForReload = (
@@ -179,7 +179,7 @@ export const replaceRows = async (
       const path = quotedPath(table.target);
       await deleteRows(tx, target.migration, table, keysCondition(table, keys));
       await copyInto(tx, `COPY ${path} (${targetColumns(table)}) FROM STDIN`, text);
-      for (const range of ranges) await noteRangeIn(tx, target, table, range);
+      for (const range of ranges) await recordRangeIn(tx, target, table, range);
     });
     return true;
   } catch (error) {
@@ -243,10 +243,10 @@ export const applyFile = async (target: Target, path: string, sql: string): Prom
         1,
       );
     await recordCreated(tx, target.migration, () => runFile(tx, path, sql), path);
-    await noteFileIn(tx, target, path, sha256);
+    await recordFileIn(tx, target, path, sha256);
   });
 
-const noteFileIn = (tx: Tx, { migration }: Target, path: string, sha256: string): Promise<unknown> =>
+const recordFileIn = (tx: Tx, { migration }: Target, path: string, sha256: string): Promise<unknown> =>
   tx.query('INSERT INTO lastro_migrate.files VALUES ($1, $2, $3) ON CONFLICT DO NOTHING', [
     migration,
     path,
@@ -255,7 +255,7 @@ const noteFileIn = (tx: Tx, { migration }: Target, path: string, sha256: string)
 
 /** Records a SQL file as applied to the target without running it. */
 export const noteFile = (target: Target, path: string, sql: string): Promise<unknown> =>
-  changeTarget(target, (tx) => noteFileIn(tx, target, path, hash('sha256', sql, 'hex')));
+  changeTarget(target, (tx) => recordFileIn(tx, target, path, hash('sha256', sql, 'hex')));
 
 /** Runs a SQL file. @throws ExpectedError with the line that PostgreSQL rejects */
 export const runFile = async (tx: Tx, path: string, sql: string): Promise<void> => {

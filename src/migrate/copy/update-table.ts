@@ -48,7 +48,7 @@ const applyChanges = async (
   changes: Changes,
 ): Promise<void> => {
   const rangeOf = rangeFinder(table, ranges);
-  const [compare, placeOf] = [keyPositionComparator(table), keyPositionReader(table)];
+  const [compare, keyPositionOf] = [keyPositionComparator(table), keyPositionReader(table)];
   const patched: StagedRange[] = [];
   for (const [at, rows] of Map.groupBy(changes.rows, ({ key }) => rangeOf(key))) {
     const range = ranges[at];
@@ -59,11 +59,11 @@ const applyChanges = async (
       patchText(table, stagedText(deps.store, range), rows),
     );
     await deps.failpoint?.('staged');
-    const isExtended = staged.rows > 0 && compare(placeOf(lastLine), range.upTo ?? []) > 0;
+    const isExtended = staged.rows > 0 && compare(keyPositionOf(lastLine), range.upTo ?? []) > 0;
     // The losses of the replaced rows are unknown, so the journal's counts become upper bounds. Validation
     // counts them again.
     const losses = addLosses(range.losses, patched.length === 0 ? changes.losses : {});
-    const now = { ...range, ...staged, losses, upTo: isExtended ? placeOf(lastLine) : range.upTo };
+    const now = { ...range, ...staged, losses, upTo: isExtended ? keyPositionOf(lastLine) : range.upTo };
     await recordRange(deps.journal, table, now);
     await deps.failpoint?.('noted');
     patched.push(now);

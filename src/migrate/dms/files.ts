@@ -157,7 +157,7 @@ async function* copyTextOf(
  * Returns the line number and a message for an error in a file's content, or undefined for any other error.
  * The libraries' own messages are not used because they quote values.
  */
-const faultOf = (
+const describeFileError = (
   error: unknown,
   { table }: Layout,
   at: Position,
@@ -208,7 +208,7 @@ export const copyFile = async (
   // A Parquet file has no header line, so its rows are counted instead.
   const at: Position = { line: isParquet ? 0 : 1, rows: 0, starts: [] };
   await copyInto(tx, statement, copyTextOf(lines, layout, at)).catch((error: unknown) => {
-    const [line, words] = faultOf(error, layout, at) ?? [];
+    const [line, words] = describeFileError(error, layout, at) ?? [];
     if (words === undefined) throw error;
     throw new ExpectedError(
       `${files.store.url}/${key}${line ? `, ${isParquet ? 'row' : 'line'} ${line}` : ''}: ${words}`,

@@ -25,8 +25,8 @@ export async function* pairRows(
   table: PlanTable,
   { copied, found }: Texts,
 ): AsyncGenerator<{ copied: string | undefined; found: string | undefined }> {
-  const placeOf = keyPositionReader(table);
-  const keyOf = (line: string): string => placeOf(line).join('\t');
+  const keyPositionOf = keyPositionReader(table);
+  const keyOf = (line: string): string => keyPositionOf(line).join('\t');
   const there = Map.groupBy(await linesOf(found), keyOf);
   for (const line of await linesOf(copied)) yield { copied: line, found: there.get(keyOf(line))?.shift() };
   for (const line of [...there.values()].flat()) yield { copied: undefined, found: line };
@@ -37,14 +37,14 @@ export const findDifferences = async (
   table: PlanTable,
   side: Difference['side'],
   texts: Texts,
-  most: number,
+  limit: number,
 ): Promise<Difference[]> => {
-  const placeOf = keyPositionReader(table);
+  const keyPositionOf = keyPositionReader(table);
   const differences: Difference[] = [];
   for await (const { copied, found } of pairRows(table, texts)) {
-    if (differences.length >= most) break;
+    if (differences.length >= limit) break;
     if (copied === found) continue;
-    const about = { table: table.source, side, key: placeOf(copied ?? found ?? '') };
+    const about = { table: table.source, side, key: keyPositionOf(copied ?? found ?? '') };
     if (copied === undefined || found === undefined) {
       differences.push({ ...about, copied, found });
       continue;
@@ -54,5 +54,5 @@ export const findDifferences = async (
       if (value !== values[at])
         differences.push({ ...about, column: table.columns[at]?.target, copied: value, found: values[at] });
   }
-  return differences.slice(0, most);
+  return differences.slice(0, limit);
 };

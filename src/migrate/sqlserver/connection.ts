@@ -91,9 +91,9 @@ const beginSnapshot = async (connection: Connection): Promise<void> => {
 };
 
 /** Yields packets one at a time. Iterating the stream directly would copy all buffered packets into one. */
-async function* packetsOf(answer: Readable, signal: AbortSignal): AsyncGenerator<Buffer> {
+async function* packetsOf(response: Readable, signal: AbortSignal): AsyncGenerator<Buffer> {
   const limits = { highWaterMark: 32, lowWaterMark: 8 };
-  for await (const [packet] of on(answer, 'data', { ...limits, signal, close: ['end'] })) yield packet;
+  for await (const [packet] of on(response, 'data', { ...limits, signal, close: ['end'] })) yield packet;
 }
 
 /**
@@ -132,8 +132,8 @@ export const openSqlServer = async (address: string, signal?: AbortSignal): Prom
     let isWhole = false;
     try {
       messageIo.sendMessage(sqlBatch, Buffer.concat([headersOf(connection), Buffer.from(sql, 'utf16le')]));
-      const answer = await Promise.race([messageIo.readMessage(), ended]);
-      yield* copyTextOf(packetsOf(answer, over.signal), reading, options);
+      const response = await Promise.race([messageIo.readMessage(), ended]);
+      yield* copyTextOf(packetsOf(response, over.signal), reading, options);
       isWhole = true;
     } catch (error) {
       isWhole = error instanceof SqlServerError;

@@ -49,7 +49,7 @@ const writeRow = ({ columns, out }: Parser, from: Buffer, start: number, hasBitm
   return at;
 };
 
-const takeRow = (parser: Parser, from: Buffer, at: number, hasBitmap: boolean): number => {
+const parseRow = (parser: Parser, from: Buffer, at: number, hasBitmap: boolean): number => {
   const end = writeRow(parser, from, at, hasBitmap);
   const { reading, noted } = parser;
   reading.rows++;
@@ -61,7 +61,7 @@ const takeRow = (parser: Parser, from: Buffer, at: number, hasBitmap: boolean): 
   return end;
 };
 
-const takeColumns = (parser: Parser, from: Buffer, at: number): number => {
+const parseColumns = (parser: Parser, from: Buffer, at: number): number => {
   const { noted, rules, reading } = parser;
   const rulesOf = (column: number): ColumnRules => ({
     note: (kind) => void noted.push({ column, kind }),
@@ -92,10 +92,10 @@ const error = 0xaa;
  * Parses the token at `at` ([MS-TDS] 2.2.7) and returns its end offset. @throws `incomplete` @throws
  * ExpectedError
  */
-const takeToken = (parser: Parser, from: Buffer, at: number): number => {
+const parseToken = (parser: Parser, from: Buffer, at: number): number => {
   const type = from[at] ?? 0;
-  if (type === row || type === rowWithBitmap) return takeRow(parser, from, at + 1, type === rowWithBitmap);
-  if (type === colMetadata) return takeColumns(parser, from, at + 1);
+  if (type === row || type === rowWithBitmap) return parseRow(parser, from, at + 1, type === rowWithBitmap);
+  if (type === colMetadata) return parseColumns(parser, from, at + 1);
   const size = tokenSizes[type];
   if (size !== undefined) {
     requireBytes(from, at + size);
@@ -109,13 +109,13 @@ const takeToken = (parser: Parser, from: Buffer, at: number): number => {
 };
 
 /** Parses every complete token, and returns the offset of the first incomplete one. */
-const takeTokens = (parser: Parser, from: Buffer): number => {
+const parseTokens = (parser: Parser, from: Buffer): number => {
   const { out, noted } = parser;
   let at = 0;
   let written = out.length;
   try {
     while (at < from.length) {
-      at = takeToken(parser, from, at);
+      at = parseToken(parser, from, at);
       written = out.length;
     }
   } catch (cause) {
@@ -150,7 +150,7 @@ export async function* copyTextOf(
   let input = Buffer.alloc(0);
   let waiting = 0;
   const parse = (): void => {
-    const at = takeTokens(parser, input.subarray(0, waiting));
+    const at = parseTokens(parser, input.subarray(0, waiting));
     input.copyWithin(0, at, waiting);
     waiting -= at;
     wanted = Math.max(parsedAtOnce, at === 0 ? 2 * waiting : 0);

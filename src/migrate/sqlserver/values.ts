@@ -114,7 +114,7 @@ const ticksPerDay = 864e9;
  * Writes a time of day from 100 ns ticks. PostgreSQL has 1 µs precision and would round up, possibly into the
  * next year, so the seventh digit is truncated and counted as a loss.
  */
-const writeClock = (out: CopyText, ticks: number, note: CountLoss): void => {
+const writeClock = (out: CopyText, ticks: number, countLoss: CountLoss): void => {
   const seconds = Math.floor(ticks / ticksPerSecond);
   writeTwo(out, (seconds / 3600) | 0);
   writeByte(out, 58);
@@ -124,7 +124,7 @@ const writeClock = (out: CopyText, ticks: number, note: CountLoss): void => {
   const fraction = ticks - seconds * ticksPerSecond;
   if (fraction === 0) return;
   let micros = (fraction / 10) | 0;
-  if (micros * 10 !== fraction) note('cut');
+  if (micros * 10 !== fraction) countLoss('cut');
   if (micros === 0) return;
   let width = 6;
   for (; micros % 10 === 0; micros /= 10) width--;
@@ -143,7 +143,7 @@ const epoch1900 = 693_595;
 
 /** `smalldatetime` in 4 bytes: days and minutes; `datetime` in 8: days and 300ths of a second, shown as milliseconds. */
 export const datetimeWriter =
-  (note: CountLoss): WriteValue =>
+  (countLoss: CountLoss): WriteValue =>
   (out, from, at, size) => {
     const small = size === 4;
     writeDays(out, epoch1900 + (small ? from.readUInt16LE(at) : from.readInt32LE(at)));
@@ -151,22 +151,22 @@ export const datetimeWriter =
     const ticks = small
       ? from.readUInt16LE(at + 2) * 60 * ticksPerSecond
       : Math.round((from.readUInt32LE(at + 4) * 10) / 3) * 1e4;
-    writeClock(out, ticks, note);
+    writeClock(out, ticks, countLoss);
   };
 
 export const writeDate: WriteValue = (out, from, at) => writeDays(out, unsigned(from, at, 3));
 
 export const timeWriter =
-  (scale: number, note: CountLoss): WriteValue =>
+  (scale: number, countLoss: CountLoss): WriteValue =>
   (out, from, at, size) =>
-    writeClock(out, ticksFrom(from, at, size, scale), note);
+    writeClock(out, ticksFrom(from, at, size, scale), countLoss);
 
 export const datetime2Writer =
-  (scale: number, note: CountLoss): WriteValue =>
+  (scale: number, countLoss: CountLoss): WriteValue =>
   (out, from, at, size) => {
     writeDays(out, unsigned(from, at + size - 3, 3));
     writeByte(out, 32);
-    writeClock(out, ticksFrom(from, at, size - 3, scale), note);
+    writeClock(out, ticksFrom(from, at, size - 3, scale), countLoss);
   };
 
 /**
@@ -174,11 +174,11 @@ export const datetime2Writer =
  * separate column.
  */
 export const datetimeOffsetWriter =
-  (scale: number, note: CountLoss): WriteValue =>
+  (scale: number, countLoss: CountLoss): WriteValue =>
   (out, from, at, size) => {
     writeDays(out, unsigned(from, at + size - 5, 3));
     writeByte(out, 32);
-    writeClock(out, ticksFrom(from, at, size - 5, scale) % ticksPerDay, note);
+    writeClock(out, ticksFrom(from, at, size - 5, scale) % ticksPerDay, countLoss);
     writeAscii(out, '+00');
   };
 
@@ -211,7 +211,7 @@ const writeUnstorable = (out: CopyText, code: number, rule: Unstorable): void =>
  * loss per value.
  */
 export const utf16Writer =
-  (note: CountLoss, rule: Unstorable): WriteValue =>
+  (countLoss: CountLoss, rule: Unstorable): WriteValue =>
   (out, from, at, size) => {
     // A two-byte code unit needs at most three bytes of UTF-8, or seven if it is escaped.
     reserve(out, 3.5 * size + 65_536);
@@ -231,12 +231,12 @@ export const utf16Writer =
         }
       } else writeCodePoint(out, unit);
     }
-    if (!isWhole) note('unstorable');
+    if (!isWhole) countLoss('unstorable');
   };
 
 /** Returns a writer for text in a single-byte code page. `points` maps each byte to its code point. */
 export const singleByteWriter =
-  (points: Uint16Array, note: CountLoss, rule: Unstorable): WriteValue =>
+  (points: Uint16Array, countLoss: CountLoss, rule: Unstorable): WriteValue =>
   (out, from, at, size) => {
     reserve(out, 7 * size + 65_536);
     let isWhole = true;
@@ -248,13 +248,13 @@ export const singleByteWriter =
         writeUnstorable(out, 0, rule);
       } else writeCodePoint(out, points[byte] ?? 0xfffd);
     }
-    if (!isWhole) note('unstorable');
+    if (!isWhole) countLoss('unstorable');
   };
 
 /** Returns a writer for text in a multi-byte code page or UTF-8. */
-export const multiByteWriter = (encoding: string, note: CountLoss, rule: Unstorable): WriteValue => {
+export const multiByteWriter = (encoding: string, countLoss: CountLoss, rule: Unstorable): WriteValue => {
   const decoder = new TextDecoder(encoding);
-  const write = utf16Writer(note, rule);
+  const write = utf16Writer(countLoss, rule);
   return (out, from, at, size) => {
     const text = Buffer.from(decoder.decode(from.subarray(at, at + size)), 'utf16le');
     write(out, text, 0, text.length);

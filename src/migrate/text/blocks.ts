@@ -27,14 +27,14 @@ export const countRows = (block: Buffer): number => {
 /** Concatenates blocks until they have at least the given number of bytes. */
 export async function* coalesceBlocks(
   blocks: AsyncIterable<Buffer>,
-  least: number,
+  minBytes: number,
 ): AsyncGenerator<Buffer[]> {
   let group: Buffer[] = [];
   let bytes = 0;
   for await (const block of blocks) {
     group.push(block);
     bytes += block.length;
-    if (bytes < least) continue;
+    if (bytes < minBytes) continue;
     yield group;
     group = [];
     bytes = 0;
@@ -46,11 +46,14 @@ export async function* coalesceBlocks(
  * Splits a text that arrives in chunks of any size into blocks of complete rows, of at most about `maxBytes`
  * bytes.
  */
-export async function* alignToRows(pieces: AsyncIterable<Buffer>, most = 1 << 20): AsyncGenerator<Buffer> {
+export async function* alignToRows(
+  pieces: AsyncIterable<Buffer>,
+  maxBytes = 1 << 20,
+): AsyncGenerator<Buffer> {
   let begun: Buffer[] = [];
   for await (const whole of pieces)
-    for (let at = 0; at < whole.length; at += most) {
-      const piece = whole.subarray(at, at + most);
+    for (let at = 0; at < whole.length; at += maxBytes) {
+      const piece = whole.subarray(at, at + maxBytes);
       const end = piece.lastIndexOf(10) + 1;
       if (end > 0) {
         yield Buffer.concat([...begun, piece.subarray(0, end)]);

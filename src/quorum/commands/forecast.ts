@@ -137,7 +137,7 @@ const rowOf = (one: Found): Record<string, string> => {
   const when = one.outlook === 'none' ? 'now' : english.instant(one.at);
   const back = one.regainedAt === null ? '' : `; regained on ${english.instant(one.regainedAt)}`;
   const why = one.causes.length > 0 ? one.causes.map(causeText) : one.reasons;
-  return columns(one.case, when, one.verdict, `${why.join('; ')}${back}${healText(one.nearest)}`);
+  return columns(one.case, when, one.verdict, `${why.join('; ')}${back}${remedyText(one.nearest)}`);
 };
 
 const causeText = (cause: LossCause): string => {
@@ -153,7 +153,7 @@ const causeText = (cause: LossCause): string => {
   }
 };
 
-const healText = (way: Exclude<Forecast, { outlook: 'kept' }>['nearest']): string => {
+const remedyText = (way: Exclude<Forecast, { outlook: 'kept' }>['nearest']): string => {
   if (!way) return '';
   const steps = [
     ...way.repairs.map((repair) => {

@@ -57,11 +57,11 @@ Examples:
   lastro quorum new presidente-com-outro-diretor --json > rules.json`;
 
 /** Maximum number of combinations shown for one kind of act. */
-const MOST_SHOWN = 10;
+const MAX_SHOWN = 10;
 
 const textOf = ({ power, range, total, coalitions, facts }: Signers): string => {
   const given = facts.length > 0 ? `, once these facts are recorded: ${facts.join(', ')}` : '';
-  const shown = coalitions.slice(0, MOST_SHOWN).map((set) => `  ${set.join(' + ')}`);
+  const shown = coalitions.slice(0, MAX_SHOWN).map((set) => `  ${set.join(' + ')}`);
   const heading = `${power}, ${describeRange(range)}${given}:`;
   if (total === null) return `${heading}\n  unknown: too many people to enumerate the combinations`;
   const more = total > shown.length ? [`  … and ${total - shown.length} more`] : [];

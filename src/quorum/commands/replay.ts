@@ -82,7 +82,7 @@ const lineOf = (result: ReplayResult): string => {
 const LABELS = { gained: 'GAINED', lost: 'LOST', other: 'CHANGED', combinations: 'PEOPLE', same: 'same' };
 
 /** Maximum number of combinations named in a line. The JSON output has all that were compared. */
-const MOST_SHOWN = 5;
+const MAX_SHOWN = 5;
 
 const peopleOf = ({ combinations }: Extract<ReplayResult, { effect: string }>): string => {
   if (!combinations) return '';
@@ -90,8 +90,8 @@ const peopleOf = ({ combinations }: Extract<ReplayResult, { effect: string }>): 
   const amount = act.amountCents === null ? 'no amount' : english.money(act.amountCents);
   const show = (label: string, sets: readonly string[][]): string[] => {
     if (sets.length === 0) return [];
-    const more = sets.length > MOST_SHOWN ? ` and ${sets.length - MOST_SHOWN} more` : '';
-    const named = sets.slice(0, MOST_SHOWN).map((set) => set.join(' + '));
+    const more = sets.length > MAX_SHOWN ? ` and ${sets.length - MAX_SHOWN} more` : '';
+    const named = sets.slice(0, MAX_SHOWN).map((set) => set.join(' + '));
     return [`\n    ${label}: ${named.join(' | ')}${more}`];
   };
   return [

@@ -37,23 +37,23 @@ const canBreak = (
   classes: Classes,
   counts: Counts,
   floor: Counts,
-  most: number,
+  maxAbsent: number,
   steps: Steps,
 ): boolean | 'unknown' => {
   const found = findSatisfying(classes, counts, steps);
   if (typeof found === 'string') return found === 'none' ? true : 'unknown';
-  if (most <= 0 || lowerBound(classes, counts, steps).fewest > most) return false;
+  if (maxAbsent <= 0 || lowerBound(classes, counts, steps).fewest > maxAbsent) return false;
   const coalition = findAddition(classes, noCounts(counts.length), found, steps) ?? found;
   const kept = floor.slice();
   for (let own = 0; own < coalition.length; own++) {
     const taken = coalition[own] ?? 0;
     if (taken === 0 || taken <= (kept[own] ?? 0)) continue;
     const gone = (counts[own] ?? 0) - taken + 1;
-    if (gone <= most) {
+    if (gone <= maxAbsent) {
       if (steps.left <= 0) return 'unknown';
       const without = counts.slice();
       without[own] = taken - 1;
-      const broken = canBreak(classes, without, kept, most - gone, steps);
+      const broken = canBreak(classes, without, kept, maxAbsent - gone, steps);
       if (broken !== false) return broken;
     }
     // All branches that reduce this class below `taken` have been tried.

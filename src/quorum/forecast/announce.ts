@@ -40,8 +40,8 @@ export const announceLosses = async (
       'SELECT mensagem_id AS id FROM mensagens WHERE mensagem_id = ANY ($1)',
       [all.map(({ id }) => id)],
     );
-    const told = new Set(known.rows.map(({ id }) => id));
-    const fresh = all.filter(({ id }) => !told.has(id));
+    const notified = new Set(known.rows.map(({ id }) => id));
+    const fresh = all.filter(({ id }) => !notified.has(id));
     for (const { id, loss } of fresh) {
       const type = 'quorum.expiring';
       const body = JSON.stringify({ type, id, areaId, ...loss });

@@ -30,7 +30,7 @@ export type Forecast =
     };
 
 /** Maximum number of dates examined per case, far more than any real company has. */
-const MOST_DATES = 1_000;
+const MAX_DATES = 1_000;
 
 /**
  * Forecasts when a case loses quorum, why, and how to restore it, by deciding it at `from` and at each
@@ -47,7 +47,7 @@ export const forecast = (input: QuorumInput, { from, days }: { from: string; day
   let lost: { at: string; decision: Decision; causes: LossCause[] } | undefined =
     now.verdict === 'quorum' ? undefined : { at: from, decision: now, causes: [] };
   let regainedAt: string | null = null;
-  for (let count = 0; count < MOST_DATES && before.stableUntil !== null; count++) {
+  for (let count = 0; count < MAX_DATES && before.stableUntil !== null; count++) {
     const at = before.stableUntil;
     if (compareTexts(at, horizon) > 0) break;
     const decision = decideAt(at);

@@ -110,14 +110,14 @@ export function* actClassesOf(subject: LintSubject, power: string): Generator<Ac
 export const distinctClasses = (
   subject: LintSubject,
   powers: readonly string[],
-  most: number,
+  maxClasses: number,
 ): { classes: ActClass[]; isWhole: boolean } => {
   const bySignature = new Map<string, ActClass>();
   let seen = 0;
   for (const power of powers)
     for (const actClass of actClassesOf(subject, power)) {
       seen += 1;
-      if (seen > most) return { classes: [...bySignature.values()], isWhole: false };
+      if (seen > maxClasses) return { classes: [...bySignature.values()], isWhole: false };
       const signature = signatureOf(subject, actOf(actClass));
       if (!bySignature.has(signature)) bySignature.set(signature, actClass);
     }

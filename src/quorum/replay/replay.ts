@@ -176,14 +176,14 @@ export const caseReplayer = (change: Change): ((index: number, input: unknown) =
 };
 
 /** The contract's maximum number of listed combinations. */
-const MOST_COMBINATIONS = 1_000;
+const MAX_COMBINATIONS = 1_000;
 
 /**
  * Computes only the verdict and combinations, since the input hash and the other fields would be most of the
  * work.
  */
 const summaryOf = ({ signed: _, ...input }: QuorumInput): Summary => {
-  const asked = { ...input, limit: MOST_COMBINATIONS };
+  const asked = { ...input, limit: MAX_COMBINATIONS };
   return input.version === 2 ? decideUnhashed(asked) : summarize(prepare(asked));
 };
 

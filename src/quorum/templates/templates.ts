@@ -69,8 +69,8 @@ export const expandTemplate = (id: string, values: TemplateValues, power: string
 /** Returns a description of the expected value if a parameter's value is invalid, otherwise null. */
 const misfit = ({ kind }: Parameter, value: readonly string[] | number): string | null => {
   if (kind === 'people' || kind === 'powers') return typeof value === 'number' ? 'a list of names' : null;
-  const least = kind === 'count' ? 1 : 0;
-  return Number.isSafeInteger(value) && Number(value) >= least ? null : `an integer of at least ${least}`;
+  const min = kind === 'count' ? 1 : 0;
+  return Number.isSafeInteger(value) && Number(value) >= min ? null : `an integer of at least ${min}`;
 };
 
 const makeRules = (template: Template, values: TemplateValues, power: string): Made => {
@@ -142,14 +142,14 @@ const refuse = (pointer: string, message: string): FromTemplate => ({
 });
 
 /** Maximum number of classes of acts, more than any template produces. */
-const MOST_CLASSES = 1_000;
+const MAX_CLASSES = 1_000;
 
 /**
  * Returns who could sign each class of acts that the rules distinguish, assuming that any missing facts are
  * recorded.
  */
 const signersOf = (input: QuorumInput): Signers[] => {
-  const { classes } = distinctClasses(input, powersOf(input), MOST_CLASSES);
+  const { classes } = distinctClasses(input, powersOf(input), MAX_CLASSES);
   return classes.flatMap((one): Signers[] => {
     const act = actOf(one);
     const asked = input.rules.filter((rule) => rule.for === undefined && isAbout(rule, act));

@@ -80,7 +80,7 @@ const maxWaitingBytes = 64 * 1_048_576;
  * Limits for batching one client's small bodies into one message, since the round trip to a thread costs more
  * than their work.
  */
-const together = { bodies: 32, bytes: 65_536 };
+const batchLimits = { bodies: 32, bytes: 65_536 };
 
 /**
  * Whether a case is small enough for the main thread: explaining it takes about 50 ms at worst, and deciding
@@ -123,7 +123,7 @@ export const openDecisions = ({
   const waiting = new Map<string, Task[]>();
   let microsPerTick = 0;
 
-  const workHere = <T>(work: () => T): T => {
+  const runInline = <T>(work: () => T): T => {
     if (microsPerTick === 0)
       setImmediate(() => {
         microsPerTick = 0;
@@ -149,11 +149,11 @@ export const openDecisions = ({
     const thread: Thread = { worker, client: '', tasks: [], since: undefined };
     threads.add(thread);
     const watch = setInterval(() => void checkTime(thread), watchMs).unref();
-    worker.on('message', (told: ThreadReply) => {
+    worker.on('message', (reply: ThreadReply) => {
       const task = thread.tasks.shift();
       thread.since = undefined;
-      if ('answer' in told) task?.resolve(told.answer);
-      else task?.reject(new DecisionFailure(told.failure));
+      if ('answer' in reply) task?.resolve(reply.answer);
+      else task?.reject(new DecisionFailure(reply.failure));
       if (thread.tasks.length === 0) dispatch();
     });
     worker.on('error', (error: Error & { code?: string }) =>
@@ -196,7 +196,7 @@ export const openDecisions = ({
       if (busy.filter((thread) => thread.client === client).length >= most - 1) continue;
       const thread = [...threads].find((one) => one.tasks.length === 0) ?? start();
       thread.client = client;
-      thread.tasks = takeTogether(tasks);
+      thread.tasks = takeBatch(tasks);
       thread.worker.postMessage(thread.tasks.map(({ asked }) => asked) satisfies ThreadRequest);
       // Starts the thread reserved for other clients in advance, since starting one takes longer than most
       // decisions.
@@ -207,7 +207,7 @@ export const openDecisions = ({
     }
   };
 
-  const ask = async (
+  const enqueue = async (
     client: string,
     asked: ThreadRequest[number],
     signal?: AbortSignal,
@@ -237,22 +237,22 @@ export const openDecisions = ({
   };
 
   return {
-    answer: (client, body, signal) => ask(client, body, signal) as Promise<BodyResponse>,
+    answer: (client, body, signal) => enqueue(client, body, signal) as Promise<BodyResponse>,
     decide: async (client, input, signal) => {
       const text = canonicalJson(input);
       if (isQuick(input.people, text) && microsPerTick < maxMicrosPerTick)
-        return workHere(() => decideInput(input, text));
-      const answer = (await ask(client, Buffer.from(text), signal)) as BodyResponse;
+        return runInline(() => decideInput(input, text));
+      const answer = (await enqueue(client, Buffer.from(text), signal)) as BodyResponse;
       return 'text' in answer ? { input: text, output: JSON.parse(answer.text) as QuorumOutput } : null;
     },
     explain: async (client, decision, signal) =>
       isQuick(decision.output.people, decision.input) && microsPerTick < maxMicrosPerTick
-        ? workHere(() => explainDecision(decision))
-        : (ask(client, decision, signal) as Promise<Explained>),
+        ? runInline(() => explainDecision(decision))
+        : (enqueue(client, decision, signal) as Promise<Explained>),
     present: async (client, decision, signal) =>
       isQuick(decision.output.people, decision.input) && microsPerTick < maxMicrosPerTick
-        ? workHere(() => presentDecision(decision))
-        : ((await ask(client, decision, signal)) as Explained).presentation,
+        ? runInline(() => presentDecision(decision))
+        : ((await enqueue(client, decision, signal)) as Explained).presentation,
     close: async () => {
       const left = [...waiting.values(), ...[...threads].map((thread) => thread.tasks.splice(0))].flat();
       waiting.clear();
@@ -263,11 +263,11 @@ export const openDecisions = ({
 };
 
 /** Removes the first task from a list, with as many following ones as fit into the same batch. */
-const takeTogether = (tasks: Task[]): Task[] => {
+const takeBatch = (tasks: Task[]): Task[] => {
   let bytes = 0;
   const beyond = tasks.findIndex(({ size }, index) => {
     bytes += size;
-    return index > 0 && (index >= together.bodies || bytes > together.bytes);
+    return index > 0 && (index >= batchLimits.bodies || bytes > batchLimits.bytes);
   });
   return tasks.splice(0, beyond < 0 ? tasks.length : beyond);
 };

@@ -16,12 +16,12 @@ if (existsSync(self)) {
 }
 
 parentPort?.on('message', (all: ThreadRequest) => {
-  for (const asked of all) parentPort?.postMessage(answer(asked));
+  for (const request of all) parentPort?.postMessage(answer(request));
 });
 
-const answer = (asked: ThreadRequest[number]): ThreadReply => {
+const answer = (request: ThreadRequest[number]): ThreadReply => {
   try {
-    return { answer: asked instanceof Uint8Array ? decideBody(asked) : explainDecision(asked) };
+    return { answer: request instanceof Uint8Array ? decideBody(request) : explainDecision(request) };
   } catch (error) {
     return { failure: error instanceof Error ? (error.stack ?? error.message) : String(error) };
   }

@@ -125,14 +125,14 @@ const matches = (slots: readonly Slot[], mask: number): boolean => {
 export const minimalSets = (
   alternative: MaskAlternative,
   pool: number,
-  most: number,
+  maxWays: number,
 ): number[] | undefined => {
   const { slots, mandatory, possible } = alternative;
   if (!possible || (mandatory & ~pool) !== 0 || !isPairFree(alternative, mandatory)) return [];
   let ways = 1;
   for (const { mask, need } of slots) {
     ways *= choose(countBits(mask & pool), need);
-    if (ways > most) return undefined;
+    if (ways > maxWays) return undefined;
   }
   if (ways === 0) return [];
   return alternative.distinct ? distinctSets(alternative, pool) : cumulativeSets(alternative, pool);

@@ -36,9 +36,9 @@ export const sortUnique = (keys: number[]): void => {
  * Returns at most `limit` inclusion-minimal masks from sorted keys, in which a subset always precedes its
  * supersets.
  */
-export const minimalMasks = (span: number, keys: readonly number[], most: number): number[] => {
+export const minimalMasks = (span: number, keys: readonly number[], limit: number): number[] => {
   const minimal: number[] = [];
-  for (let i = 0; i < keys.length && minimal.length < most; i++) {
+  for (let i = 0; i < keys.length && minimal.length < limit; i++) {
     const mask = maskOfKey(span, keys[i] ?? 0);
     if (!containsAny(mask, minimal)) minimal.push(mask);
   }

@@ -100,14 +100,14 @@ const TABLE_PEOPLE = 12;
  * Maximum assignments to enumerate for one alternative, and maximum sets in total without a subset table.
  * Larger cases use the table or the bounded search.
  */
-const MOST_WAYS_TO_FILL = 4000;
+const MAX_ASSIGNMENTS = 4000;
 
 /**
  * Above `TABLE_PEOPLE`, a subset table is still used within these limits: subsets over all alternatives, and
  * resulting sets.
  */
-const MOST_SUBSETS = 2 ** 20;
-const MOST_SETS_BY_TABLE = 16_000;
+const MAX_SUBSETS = 2 ** 20;
+const MAX_SETS_BY_TABLE = 16_000;
 
 /** Maximum set visits in the hitting-set search before it falls back to a subset table. */
 const HITTING_STEPS = 2_000_000;
@@ -128,23 +128,23 @@ const coalitionsWithin = (
 ): Within | undefined => {
   const satisfied: boolean[] = [];
   let keys: number[] = [];
-  const hasTable = people <= TABLE_PEOPLE || alternatives.length * 2 ** people <= MOST_SUBSETS;
-  const most = hasTable ? MOST_SETS_BY_TABLE : MOST_WAYS_TO_FILL;
-  let enough = MOST_WAYS_TO_FILL;
+  const hasTable = people <= TABLE_PEOPLE || alternatives.length * 2 ** people <= MAX_SUBSETS;
+  const maxSets = hasTable ? MAX_SETS_BY_TABLE : MAX_ASSIGNMENTS;
+  let enough = MAX_ASSIGNMENTS;
   for (const alternative of alternatives) {
     const found =
-      minimalSets(alternative, pool, MOST_WAYS_TO_FILL) ??
+      minimalSets(alternative, pool, MAX_ASSIGNMENTS) ??
       (hasTable ? minimalSetsByTable(alternative, pool, people) : undefined);
     if (!found) return undefined;
     satisfied.push(found.length > 0);
     if (keys.length === 0) keys = found;
     else for (let i = 0; i < found.length; i++) keys.push(found[i] ?? 0);
     // Removes duplicates periodically, so that many alternatives over few people do not accumulate many sets.
-    if (keys.length > Math.min(enough, most)) {
+    if (keys.length > Math.min(enough, maxSets)) {
       sortUnique(keys);
-      enough = Math.max(MOST_WAYS_TO_FILL, 2 * keys.length);
+      enough = Math.max(MAX_ASSIGNMENTS, 2 * keys.length);
     }
-    if (people > TABLE_PEOPLE && keys.length > most) return undefined;
+    if (people > TABLE_PEOPLE && keys.length > maxSets) return undefined;
   }
   sortUnique(keys);
   return {

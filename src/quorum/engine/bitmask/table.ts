@@ -58,7 +58,7 @@ export const smallestHittingSetByTable = (sets: readonly number[], people: numbe
   const all = 2 ** people;
   const holds = new Uint8Array(all);
   for (let i = 0; i < sets.length; i++) holds[sets[i] ?? 0] = 1;
-  let most = 0;
+  let maxPresent = 0;
   for (let present = 0; present < all; present++) {
     // A subset contains one of the sets if it does so with one person removed. Smaller masks are already
     // computed.
@@ -66,7 +66,7 @@ export const smallestHittingSetByTable = (sets: readonly number[], people: numbe
       holds[present] = holds[present & ~(rest & -rest)] ?? 0;
     }
     // If the present people contain none of the sets, the absent people hit all of them.
-    if (holds[present] === 0) most = Math.max(most, countBits(present));
+    if (holds[present] === 0) maxPresent = Math.max(maxPresent, countBits(present));
   }
-  return people - most;
+  return people - maxPresent;
 };

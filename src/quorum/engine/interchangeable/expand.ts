@@ -81,7 +81,7 @@ const firstSet = (vector: Vector, members: readonly RankSet[]): number[] => {
 const setsOf = (
   vector: Vector,
   members: readonly RankSet[],
-  most: number,
+  limit: number,
   last: RankSet | undefined,
 ): number[][] => {
   const open = new Map<number, number>();
@@ -103,7 +103,7 @@ const setsOf = (
     if (chosen.length === size) {
       if (last && compareSets(chosen, last) > 0) return false;
       sets.push([...chosen]);
-      return sets.length < most;
+      return sets.length < limit;
     }
     const person = people[at];
     if (!person) return true;
@@ -147,9 +147,9 @@ const chooseOfMany = (from: number, count: number): number => {
   let ways = 1n;
   for (let i = 1; i <= count; i++) {
     ways = (ways * BigInt(from - i + 1)) / BigInt(i);
-    if (ways > MOST) return Number.POSITIVE_INFINITY;
+    if (ways > MAX_SAFE) return Number.POSITIVE_INFINITY;
   }
   return Number(ways);
 };
 
-const MOST = BigInt(Number.MAX_SAFE_INTEGER);
+const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER);

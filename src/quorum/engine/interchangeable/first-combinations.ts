@@ -31,7 +31,7 @@ export type Listed = {
 };
 
 /** Maximum number of vectors per alternative, to bound memory. */
-const MOST_VECTORS = 3000;
+const MAX_VECTORS = 3000;
 
 /**
  * Lists the first minimal additions to `base`, by weight and then by ids. Searches over classes first. If
@@ -45,7 +45,7 @@ export const listFirst = (request: ListRequest): Listed => {
     base: classes.count(base),
     candidates: classes.count(candidates),
     steps: { left: request.steps },
-    most: MOST_VECTORS,
+    most: MAX_VECTORS,
   });
   const isCandidate = new Set(candidates);
   const members = classes.members.map((ranks) => ranks.filter((rank) => isCandidate.has(rank)));

@@ -230,14 +230,14 @@ export const countFilled = (network: Network, counts: Counts, steps: Steps): num
 
 /** The largest number of people that a single slot still needs: a lower bound on how many must be added. */
 export const maxShortfall = ({ need, start, edgeClass }: Network, counts: Counts): number => {
-  let most = 0;
+  let max = 0;
   for (let slot = 0; slot < need.length; slot++) {
     let missing = need[slot] ?? 0;
     const to = start[slot + 1] ?? 0;
     for (let edge = start[slot] ?? 0; edge < to; edge++) missing -= counts[edgeClass[edge] ?? 0] ?? 0;
-    most = Math.max(most, missing);
+    max = Math.max(max, missing);
   }
-  return most;
+  return max;
 };
 
 /**
@@ -339,19 +339,19 @@ const takeSpare = (
   counts: Counts,
   capacity: Counts,
   slot: number,
-  most: number,
+  max: number,
   steps: Steps,
 ): number => {
   const { start, edgeClass, nodeOf, scratch } = network;
   const { used, flow } = scratch;
   let taken = 0;
   const to = start[slot + 1] ?? 0;
-  for (let edge = start[slot] ?? 0; edge < to && taken < most; edge++) {
+  for (let edge = start[slot] ?? 0; edge < to && taken < max; edge++) {
     steps.left -= 1;
     const own = edgeClass[edge] ?? 0;
     if (counts[own] === 0) continue;
     const node = nodeOf[own] ?? 0;
-    const spare = Math.min((capacity[node] ?? 0) - (used[node] ?? 0), most - taken);
+    const spare = Math.min((capacity[node] ?? 0) - (used[node] ?? 0), max - taken);
     if (spare <= 0) continue;
     used[node] = (used[node] ?? 0) + spare;
     flow[edge] = (flow[edge] ?? 0) + spare;

@@ -190,7 +190,7 @@ const choose = (state: State, index: number, added: number): void => {
     present[own] = base + take;
     reachable[own] = base + take;
     const excluded = take > 0 ? exclude(state, own) : [];
-    const isUseful = take === 0 || (isNeeded(state, own, added + take) && !holdsOther(state));
+    const isUseful = take === 0 || (isNeeded(state, own, added + take) && !satisfiesOther(state));
     // If the whole class is taken and nobody is excluded, `reachable` is unchanged and the flow check can be
     // skipped.
     const isReachable =
@@ -277,7 +277,7 @@ const isNeededByCounts = (state: State, added: number): boolean => {
  * Whether the base plus the choice already satisfies another alternative but not this one, so that no
  * extension can be minimal. A choice that satisfies both is checked when it is emitted.
  */
-const holdsOther = (state: State): boolean => {
+const satisfiesOther = (state: State): boolean => {
   const { steps } = state;
   const { classes } = state.search;
   if (classes.alternatives.length === 1) return false;

@@ -88,7 +88,7 @@ const worstClash = (
   steps: Steps,
 ): number | undefined => {
   let worst: number | undefined;
-  let most = 0;
+  let maxDegree = 0;
   for (let own = 0; own < taken.length; own++) {
     if (taken[own] === 0) continue;
     const others = conflicts?.[own] ?? [];
@@ -97,8 +97,8 @@ const worstClash = (
     if (!clashes) continue;
     let degree = 0;
     for (const other of others) if ((open[other] ?? 0) > 0) degree += 1;
-    if (degree > most) {
-      most = degree;
+    if (degree > maxDegree) {
+      maxDegree = degree;
       worst = own;
     }
   }

@@ -133,17 +133,17 @@ const openReasons = (
   // The optimistic search is skipped if no person is uncertain and no fact is missing, since it would give
   // the same result.
   const [hasDoubts, hasOpenFacts] = [isUncertain(standing), isAnyFactOpen(standing)];
-  const kindest = hasDoubts || hasOpenFacts ? isWith(hasDoubts, hasOpenFacts) : 'no';
-  const isMixed = hasDoubts && hasOpenFacts && kindest !== 'no';
-  const byPeople = isMixed ? isWith(true, false) : hasDoubts ? kindest : 'no';
-  const byFacts = isMixed ? isWith(false, true) : hasOpenFacts ? kindest : 'no';
+  const optimistic = hasDoubts || hasOpenFacts ? isWith(hasDoubts, hasOpenFacts) : 'no';
+  const isMixed = hasDoubts && hasOpenFacts && optimistic !== 'no';
+  const byPeople = isMixed ? isWith(true, false) : hasDoubts ? optimistic : 'no';
+  const byFacts = isMixed ? isWith(false, true) : hasOpenFacts ? optimistic : 'no';
   const permits = standing.rules.filter((rule) => rule.for === party && rule.effect !== 'forbid');
   const reasons: VerdictReason[] = [];
-  if (kindest === 'yes' && (byFacts === 'yes' || byPeople !== 'yes')) reasons.push('facts_missing');
-  if (kindest === 'yes' && (byPeople === 'yes' || byFacts !== 'yes')) reasons.push('uncertain_people');
+  if (optimistic === 'yes' && (byFacts === 'yes' || byPeople !== 'yes')) reasons.push('facts_missing');
+  if (optimistic === 'yes' && (byPeople === 'yes' || byFacts !== 'yes')) reasons.push('uncertain_people');
   if (permits.some(({ coverage }) => coverage === 'unknown')) reasons.push('unread_rule');
   if (permits.length === 0) reasons.push('no_rule');
-  if (kindest === 'unknown') reasons.push('too_complex');
+  if (optimistic === 'unknown') reasons.push('too_complex');
   return reasons.length > 0 ? reasons : ['not_enough_people'];
 };
 

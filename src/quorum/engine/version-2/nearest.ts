@@ -10,13 +10,13 @@ import { findMembership, NO_REPAIR } from './standing.ts';
  * Maximum number of people, memberships and facts for which all repair sets are tried. Above it, only one set
  * is searched for.
  */
-const MOST_UNITS = 10;
+const MAX_UNITS = 10;
 
 /**
  * Work budget of all attempts together, in people × alternatives, so that only small cases try thousands of
  * repair sets.
  */
-const MOST_WORK = 500_000;
+const MAX_WORK = 500_000;
 
 /** A set of repairs, as sorted indexes into `Standing.repairs`. */
 type Repairs = readonly number[];
@@ -32,7 +32,7 @@ export const findNearest = (
   candidates: readonly Candidate[],
 ): { nearest: QuorumOutput['nearest']; isExact: boolean } => {
   const units = unitsOf(standing, candidates);
-  let tries = Math.floor(MOST_WORK / Math.max(1, ranks.ids.length * candidates.length));
+  let tries = Math.floor(MAX_WORK / Math.max(1, ranks.ids.length * candidates.length));
   const coalitionAfter = (repairs: Repairs): readonly string[] | undefined => {
     tries -= 1;
     if (tries < 0) return undefined;
@@ -41,8 +41,8 @@ export const findNearest = (
     return answer === 'yes' ? coalition : undefined;
   };
   const found: { repairs: Repairs; coalition: readonly string[] }[] = [];
-  const isFew = units.length <= MOST_UNITS;
-  for (const repairs of isFew ? unionsOf(units) : oneWay(units, coalitionAfter)) {
+  const isFew = units.length <= MAX_UNITS;
+  for (const repairs of isFew ? unionsOf(units) : minimiseRepairs(units, coalitionAfter)) {
     if (found.length === MAX_OPTIONS) break;
     const done = new Set(repairs);
     if (found.some((other) => other.repairs.every((one) => done.has(one)))) continue;
@@ -63,7 +63,7 @@ export const findNearest = (
 };
 
 /** Minimises the set of repairs by removing ever smaller chunks (delta debugging). */
-const oneWay = (
+const minimiseRepairs = (
   units: readonly Repairs[],
   coalitionAfter: (repairs: Repairs) => readonly string[] | undefined,
 ): Repairs[] => {

@@ -14,7 +14,7 @@ import { toVersion2 } from './upgrade.ts';
  * Minimum number of times that each outcome must occur in the 100 cases, since agreement proves nothing about
  * outcomes that never occur.
  */
-const LEAST: readonly (readonly [string, number])[] = [
+const MIN_OCCURRENCES: readonly (readonly [string, number])[] = [
   ['quorum', 13],
   ['no_quorum', 50],
   ['undetermined', 20],
@@ -42,7 +42,7 @@ describe('version 2', () => {
     const decideAsText = (input: QuorumInput): QuorumOutput => JSON.parse(canonicalJson(decide(input)));
     const { disagreements, tally } = compareDeciders([250, 350], decideAsText, decideByBruteForce2);
     expect(disagreements.slice(0, 3)).toEqual([]);
-    for (const [what, least] of LEAST) expect(tally[what] ?? 0, what).toBeGreaterThanOrEqual(least);
+    for (const [what, least] of MIN_OCCURRENCES) expect(tally[what] ?? 0, what).toBeGreaterThanOrEqual(least);
   });
 
   it('decides an upgraded version 1 case as version 1 does, apart from fields specific to version 2', () => {

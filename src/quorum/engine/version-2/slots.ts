@@ -25,7 +25,7 @@ export type Arranged = {
 };
 
 /** Maximum number of expansions, over companies and weights combined, for one reading. */
-const MOST_WAYS = 5_000;
+const MAX_EXPANSIONS = 5_000;
 
 /** A complete, permitting rule's alternative. */
 export type Candidate = { readonly rule: Rule; readonly alternative: Alternative };
@@ -109,7 +109,7 @@ export const arrange = (
   reading: Reading,
   rankOf: ReadonlyMap<string, number>,
 ): Arranged => {
-  const budget = { left: MOST_WAYS };
+  const budget = { left: MAX_EXPANSIONS };
   const { people, input } = standing;
   const context: Context = {
     standing,
