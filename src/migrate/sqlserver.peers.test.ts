@@ -65,7 +65,7 @@ const review = async (fixture: MigrationFixture, change: (plan: Plan) => void): 
 };
 
 describe.skipIf(!address)(
-  `a real T-SQL server${address ? '' : ': left out, LASTRO_TEST_TDS names none'}`,
+  `a real T-SQL server${address ? '' : ' (skipped: LASTRO_TEST_TDS is not set)'}`,
   () => {
     let fixture: MigrationFixture | undefined;
 

@@ -16,7 +16,7 @@ export const foreignDependents = async (
        UNION ALL SELECT tableoid, oid, tgrelid FROM pg_trigger
        UNION ALL SELECT tableoid, oid, polrelid FROM pg_policy
        UNION ALL SELECT tableoid, oid, prrelid FROM pg_publication_rel),
-     -- Each dependency as one of whole objects. Row types, views, routines and the sequences of columns go with what they depend on.
+     -- Maps each dependency to its owning object. Row types, views, routines and column sequences are dropped with their dependency.
      edges AS (
        SELECT d.*, CASE WHEN p.oid IS NULL THEN classid ELSE 'pg_class'::regclass::oid END AS class, coalesce(p.relation, objid) AS whole,
          classid IN ('pg_rewrite'::regclass, 'pg_proc'::regclass) OR (classid = 'pg_type'::regclass AND deptype = 'i')

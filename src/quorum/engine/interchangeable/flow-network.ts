@@ -7,10 +7,7 @@ export type Conflicts = readonly (readonly number[])[];
  */
 export type Counts = number[];
 
-/**
- * A work budget, counted in visits to network edges. It is never measured in time, so that every machine
- * gives the same result.
- */
+/** A work budget, counted in edge visits rather than time, so that every machine gives the same result. */
 export type Steps = { left: number };
 
 /**
@@ -156,10 +153,7 @@ const isDisjoint = (edgeSlot: Int32Array, nodeStart: Int32Array, nodeEdges: Int3
   return true;
 };
 
-/**
- * Greedily partitions the classes into cliques of mutually exclusive classes, starting with those that have
- * the most conflicts.
- */
+/** Greedily partitions the classes into cliques of mutually exclusive classes, most conflicts first. */
 const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
   const nodeOf = eachApart(classes);
   const degree = (own: number): number => conflicts[own]?.length ?? 0;
@@ -184,10 +178,7 @@ const cliques = (classes: number, conflicts: Conflicts): Int32Array => {
   return nodeOf;
 };
 
-/**
- * Whether the people in `counts` can fill every slot, treating the classes of a node as one. Exact if there
- * are no pairs.
- */
+/** Whether `counts` can fill every slot, treating a node's classes as one. Exact if there are no pairs. */
 export const canFill = (network: Network, counts: Counts, steps: Steps): boolean => {
   const { need, distinct, disjoint } = network;
   const capacity = capacities(network, counts, steps);
@@ -205,10 +196,7 @@ export const canFill = (network: Network, counts: Counts, steps: Steps): boolean
   return true;
 };
 
-/**
- * Returns the maximum number of seats that the people in `counts` can fill at once. Only for distinct
- * alternatives.
- */
+/** Returns how many of a distinct alternative's required signers `counts` can supply at once. */
 export const countFilled = (network: Network, counts: Counts, steps: Steps): number => {
   const { need, disjoint } = network;
   const capacity = capacities(network, counts, steps);
@@ -240,10 +228,7 @@ export const maxShortfall = ({ need, start, edgeClass }: Network, counts: Counts
   return max;
 };
 
-/**
- * Returns how many people of each class the last flow used. Valid only after `canFill` succeeded for a
- * distinct alternative.
- */
+/** Returns the people per class used by the last successful `canFill` of a distinct alternative. */
 export const filledBy = ({ edgeClass, scratch }: Network, classes: number): Counts => {
   const taken: Counts = new Array(classes).fill(0);
   for (let edge = 0; edge < edgeClass.length; edge++) {
@@ -289,10 +274,7 @@ export const fewestToBreak = (
   return fewest;
 };
 
-/**
- * Returns each node's capacity: the count of its class, or the largest count among its mutually exclusive
- * classes.
- */
+/** Returns each node's capacity: the largest count among its mutually exclusive classes. */
 const capacities = (network: Network, counts: Counts, steps: Steps): Counts => {
   const { classes, nodeOf, scratch, isExact } = network;
   const { capacity } = scratch;
@@ -311,10 +293,7 @@ const clearFlow = ({ edgeClass, scratch }: Network): void => {
   scratch.used.fill(0);
 };
 
-/**
- * Counts the people available to one slot in isolation. Of mutually exclusive classes, only the largest
- * counts.
- */
+/** Counts the people available to one slot. Of mutually exclusive classes, only the largest counts. */
 const countSlot = (network: Network, counts: Counts, slot: number, steps: Steps): number => {
   const { start, edgeClass, nodeOf, scratch } = network;
   const { used } = scratch;
@@ -402,10 +381,7 @@ const augment = (network: Network, counts: Counts, capacity: Counts, slot: numbe
   return false;
 };
 
-/**
- * Applies an augmenting path: the last slot takes the unassigned person, and each slot passes one of its
- * people to the previous slot.
- */
+/** Applies an augmenting path: the last slot takes the free person, and each slot passes one back. */
 const passOn = ({ edgeSlot, scratch }: Network, first: number, last: number, edge: number): void => {
   const { flow, cameBy, tookFrom } = scratch;
   flow[edge] = (flow[edge] ?? 0) + 1;
