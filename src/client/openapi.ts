@@ -1809,6 +1809,19 @@ export type MandatePerson = {
   documents?: string[];
 };
 
+export type MandateInstrument = {
+  id: string;
+  kind: 'contrato_social' | 'estatuto' | 'ata' | 'procuracao' | 'substabelecimento' | 'outro';
+  title?: string;
+  issued?: string;
+  from?: string;
+  until?: string;
+  registry?: string;
+  document?: string;
+  delegatedFrom?: string;
+  revokedAt?: string;
+};
+
 export type MandateRepresentative = {
   cpf?: string;
   cnpj?: string;
@@ -1833,6 +1846,10 @@ export type MandateRepresentative = {
   suspended?: boolean | string[];
   reservations?: string[];
   access?: boolean;
+  revokedAt?: string;
+  instrument?: string;
+  clause?: string;
+  text?: string;
   document?: string;
 };
 
@@ -1866,6 +1883,8 @@ export type MandateRule = {
   unless?: string[];
   review?: boolean;
   addsSigners?: boolean;
+  instrument?: string;
+  clause?: string;
   text?: string;
   document?: string;
 };
@@ -1878,6 +1897,8 @@ export type MandateApproval = {
   until?: string;
   powers?: string[];
   contract?: string;
+  instrument?: string;
+  clause?: string;
   text?: string;
   document?: string;
 };
@@ -1886,6 +1907,7 @@ export type MandateCompany = {
   cnpj: string;
   name: string;
   active?: boolean;
+  instruments?: MandateInstrument[];
   people?: MandateRepresentative[];
   rules?: MandateRule[];
   facts?: Record<string, string>;

@@ -1,5 +1,6 @@
 import { namesIn, parseInput } from '../../quorum/quorum.ts';
 import { centsOf, roleId } from './fields.ts';
+import { chainOf } from './instruments.ts';
 import { mandatoryPeople, overlap, reservationsOf, sourceRoles } from './members.ts';
 import { mandateOf } from './powers.ts';
 import { caseOf, openIds } from './quorum-case.ts';
@@ -39,11 +40,34 @@ export const companyIssues = (company: Company): Issue[] => {
     checkRule(company, rule, within(refuse, 'rules', index));
   for (const [index, approval] of (company.approvals ?? []).entries())
     checkTerm(approval, within(refuse, 'approvals', index));
+  checkInstruments(company, refuse);
   return issues.length > 0 ? issues : compiledIssues(company);
 };
 
 const checkTerm = ({ from, until }: Pick<Representative, 'from' | 'until'>, refuse: Refuse): void =>
   refuse(from && until && until < from, ['until'], 'expected a day on or after "from"');
+
+const checkInstruments = (company: Company, refuse: Refuse): void => {
+  const { instruments = [] } = company;
+  const isUnknown = (id: string | undefined): boolean =>
+    id !== undefined && !instruments.some((one) => one.id === id);
+  const unknown = 'expected the id of one of the company\'s "instruments"';
+  for (const [index, instrument] of instruments.entries()) {
+    const { id, delegatedFrom } = instrument;
+    const refuseIt = within(refuse, 'instruments', index);
+    checkTerm(instrument, refuseIt);
+    refuseIt(instruments.findIndex((one) => one.id === id) < index, ['id'], 'another instrument has this id');
+    refuseIt(isUnknown(delegatedFrom), ['delegatedFrom'], unknown);
+    refuseIt(
+      chainOf(company, delegatedFrom).includes(instrument),
+      ['delegatedFrom'],
+      'an instrument cannot be delegated from itself, directly or through others',
+    );
+  }
+  for (const list of ['people', 'rules', 'approvals'] as const)
+    for (const [index, { instrument }] of (company[list] ?? []).entries())
+      refuse(isUnknown(instrument), [list, index, 'instrument'], unknown);
+};
 
 const checkRepresentative = (
   company: Company,

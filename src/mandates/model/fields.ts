@@ -45,6 +45,15 @@ export const day = z
   )
   .describe('A calendar day in São Paulo, inclusive.');
 
+const isInstant = (given: string): boolean =>
+  z.iso.datetime({ offset: true }).safeParse(given).success && given >= '1900' && given < '9999';
+
+/** Normalised to UTC with milliseconds, so that instants compare as text. */
+export const instant = z
+  .string()
+  .overwrite((given) => (isInstant(given) ? new Date(given).toISOString() : given))
+  .refine(isInstant, 'expected an instant with its offset, such as 2026-12-31T14:30:00-03:00');
+
 const canonicalAmount = (given: string): string => {
   // With a decimal comma, dots can only separate thousands.
   const plain = /^\d{1,3}(\.?\d{3})*,\d{2}$/.test(given)

@@ -7,6 +7,7 @@ import {
   day,
   documentReference,
   email,
+  instant,
   key,
   keys,
   name,
@@ -20,6 +21,30 @@ const term = { from: day.optional(), until: day.optional() };
 const document = documentReference.optional();
 const role = text(100);
 const factIds = z.array(text(100)).min(1).max(20);
+
+const revokedAt = instant
+  .optional()
+  .describe('Ends it at this instant, with everything delegated from it, whatever `afterTerm` says.');
+
+const instrumentSchema = z
+  .strictObject({
+    id: key,
+    kind: z.enum(['contrato_social', 'estatuto', 'ata', 'procuracao', 'substabelecimento', 'outro']),
+    title: name.optional(),
+    issued: day.optional().describe('The date on the document. It does not limit the term.'),
+    ...term,
+    registry: text(500).optional().describe('Where it is registered, such as "JUCESP 123.456/25-1".'),
+    document,
+    delegatedFrom: key.optional().describe('The `id` of the instrument that it is delegated from.'),
+    revokedAt,
+  })
+  .meta({ title: 'MandateInstrument' });
+
+/** The instrument and clause that an entry comes from. */
+const citation = {
+  instrument: key.optional().describe('The `id` of an instrument. The entry is in force only while that is.'),
+  clause: text(100).optional().describe('The number of the clause, such as "7ª, § 2º".'),
+};
 
 const representativeSchema = z
   .strictObject({
@@ -56,6 +81,9 @@ const representativeSchema = z
     suspended: z.union([z.boolean(), keys], 'expected true, false or a list of powers').optional(),
     reservations: z.array(text(2_000)).max(20).optional().describe('Restrictions in words, for a reviewer.'),
     access: z.boolean().optional().describe('false: no access to channels that require it.'),
+    revokedAt,
+    ...citation,
+    text: text(8_000).optional().describe('The wording of the clause.'),
     document,
   })
   .meta({ title: 'MandateRepresentative' });
@@ -107,6 +135,7 @@ const ruleSchema = z
       .describe(
         'With `review`: the clause restricts nothing, so it is read only if no other rule gives a quorum.',
       ),
+    ...citation,
     text: text(8_000).optional(),
     document,
   })
@@ -120,6 +149,7 @@ const approvalSchema = z
     ...term,
     powers: keys.optional(),
     contract: text(64).optional(),
+    ...citation,
     text: text(2_000).optional(),
     document,
   })
@@ -130,6 +160,7 @@ export const companySchema = z
     cnpj,
     name,
     active: z.boolean().optional(),
+    instruments: z.array(instrumentSchema).max(500).optional(),
     people: z.array(representativeSchema).max(500).optional(),
     rules: z.array(ruleSchema).max(200).optional(),
     facts: z.record(text(100), text(500)).optional().describe('The wording of facts, by id.'),
@@ -217,6 +248,7 @@ export type Entry = { [K in Kind]: { kind: K; content: Content<K> } }[Kind];
 export type Area = Content<'areas'>;
 export type Company = Content<'companies'>;
 export type Person = Content<'people'>;
+export type Instrument = z.output<typeof instrumentSchema>;
 export type Representative = z.output<typeof representativeSchema>;
 export type MandateRule = z.output<typeof ruleSchema>;
 export type MandateApproval = z.output<typeof approvalSchema>;
