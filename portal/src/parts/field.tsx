@@ -7,8 +7,9 @@ import {
   type TextInputProps,
 } from '@mantine/core';
 import IconCheck from '@tabler/icons-react/icons/IconCheck';
-import { createContext, type ReactNode, useContext, useId } from 'react';
+import { createContext, type ReactNode, useContext, useId, useState } from 'react';
 import type { Violation } from '../api/problem.ts';
+import { dateProblem, dayOf, dayText, instantOf, instantText, withSeparators } from '../typed-dates.ts';
 import { violationWords } from '../words/violations.ts';
 
 /** Provides the API's validation errors to the fields of a form. */
@@ -67,9 +68,10 @@ type Text = FieldProps & {
   onChange: (value: string) => void;
   /** The name that the text resolved to, such as the company of a CNPJ. */
   found?: string | null | undefined;
+  /** The value of a `date` is `2026-12-31`, and that of an `instant` is an ISO instant. */
+  type?: 'text' | 'email' | 'url' | 'tel' | 'search' | 'password' | 'number' | 'date' | 'instant';
 } & Pick<
     TextInputProps,
-    | 'type'
     | 'inputMode'
     | 'maxLength'
     | 'list'
@@ -81,7 +83,52 @@ type Text = FieldProps & {
     | 'placeholder'
   >;
 
-export const TextField = ({ value, onChange, label, pointer, hint, required, found, ...input }: Text) => (
+export const TextField = ({ type, ...field }: Text) =>
+  type === 'date' || type === 'instant' ? (
+    <DayFirstField {...field} hasTime={type === 'instant'} />
+  ) : (
+    <PlainField {...field} type={type} />
+  );
+
+/**
+ * A date typed day first. A native date input would follow the browser's language instead. Text that is not a
+ * date is passed on as typed, so that a mistyped end date never reads as "no end", and `Form` does not send it.
+ */
+const DayFirstField = ({ value, onChange, hasTime, className, ...field }: Text & { hasTime: boolean }) => {
+  const [parse, write] = hasTime ? [instantOf, instantText] : [dayOf, dayText];
+  const [typed, setTyped] = useState<{ text: string; value: string }>();
+  const shared = useField(field);
+  const text = typed?.value === value ? typed.text : write(value);
+  const problem = text.trim() !== '' && parse(text) === null ? dateProblem(text, hasTime) : '';
+  const placeholder = hasTime ? 'dd/mm/aaaa hh:mm' : 'dd/mm/aaaa';
+  const isUnfinished = typed !== undefined && text.length < placeholder.length;
+  const type = (entered: string): void => {
+    const next = withSeparators(write(entered), hasTime);
+    // Separators are added only at the end of the text, so that a correction does not move the caret.
+    const isCorrection = text !== '' && !entered.startsWith(text) && parse(next) === null;
+    const shown = isCorrection ? write(entered) : next;
+    const parsed = parse(shown) ?? shown.trim();
+    setTyped({ text: shown, value: parsed });
+    onChange(parsed);
+  };
+  return (
+    <TextInput
+      {...shared}
+      error={(isUnfinished ? '' : problem) || shared.error}
+      ref={(input) => input?.setCustomValidity(problem)}
+      className={className}
+      placeholder={placeholder}
+      inputMode="numeric"
+      autoComplete="off"
+      value={text}
+      onChange={({ currentTarget }) => type(currentTarget.value)}
+      onBlur={() => setTyped(undefined)}
+      onInvalid={() => setTyped(undefined)}
+    />
+  );
+};
+
+const PlainField = ({ value, onChange, label, pointer, hint, required, found, ...input }: Text) => (
   <TextInput
     {...useField({ label, pointer, required, hint: found ? <FoundHint found={found} hint={hint} /> : hint })}
     rightSection={

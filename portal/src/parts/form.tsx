@@ -1,6 +1,9 @@
 import type { ComponentProps } from 'react';
 
-/** A form submitted by script. Browser validation is off, because the API validates the fields. */
+/**
+ * A form submitted by script. The API validates the fields, so browser validation is off. Only a field that
+ * cannot read its own text, such as an impossible date, stops the form and takes the focus.
+ */
 export const Form = ({
   send,
   ...form
@@ -10,7 +13,11 @@ export const Form = ({
     noValidate
     onSubmit={(event) => {
       event.preventDefault();
-      void send();
+      const unread = [...event.currentTarget.querySelectorAll('input')].find(
+        (input) => input.validity.customError && !input.checkValidity(),
+      );
+      if (unread) unread.focus();
+      else void send();
     }}
   />
 );

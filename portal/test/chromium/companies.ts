@@ -62,7 +62,7 @@ export const companyTests = (): void => {
     await box('Representante 1').getByLabel('Nome').fill('Otávio Lins');
     await box('Representante 1').getByLabel('CPF').fill(cpfNumber(7));
     await box('Representante 1').getByLabel('Cargo').fill('diretor');
-    await box('Representante 1').getByLabel('Até').fill('2020-01-31');
+    await box('Representante 1').getByLabel('Até').fill('31/01/2020');
     expect(await box('Representante 1').getByLabel('Depois dessa data').inputValue()).toBe('leaves');
     await box('Representante 1').getByLabel('Depois dessa data').selectOption('Segue no cargo');
     await verdict('Otávio Lins ganha poder de assinar').waitFor();

@@ -277,8 +277,8 @@ const History = ({
   useEffect(() => setTyped(dia ?? isoDay(new Date())), [dia]);
   const choose = (value: string): void => {
     setTyped(value);
-    // Do not query while the year is only partly typed.
-    if (value >= '1900')
+    // Do not query while the day is only partly typed.
+    if (/^\d{4}-\d{2}-\d{2}$/.test(value))
       void navigate({ search: value === isoDay(new Date()) ? {} : { dia: value }, replace: true });
   };
   return (
