@@ -13,8 +13,8 @@ export const openSerialQueue = (): SerialQueue => {
 };
 
 /**
- * Runs `work` over the items, at most `limit` at once, keeping their order. After a failure no more is started, and
- * what runs already is awaited before the first failure is thrown: nothing keeps running after the call.
+ * Maps items with at most `limit` concurrent calls, keeping their order. After a failure it starts no more
+ * calls, waits for the running ones, and throws the first failure, so nothing is left running.
  */
 export const mapSettled = async <T, R>(
   items: readonly T[],
@@ -38,7 +38,9 @@ export const mapSettled = async <T, R>(
   return results;
 };
 
-/** Opens something when it is first asked for, once for all who ask. A failure is not kept: the next one tries again. */
+/**
+ * Opens a resource lazily and shares it among all callers. A failure is not cached, so the next call retries.
+ */
 export const openOnce = <T>(open: () => Promise<T>): (() => Promise<T>) => {
   let opened: Promise<T> | undefined;
   return () => {
@@ -50,7 +52,7 @@ export const openOnce = <T>(open: () => Promise<T>): (() => Promise<T>) => {
   };
 };
 
-/** Waits for `work` until the signal is aborted, and throws its reason then; the work itself goes on. */
+/** Waits for `work`, or throws the signal's reason if it aborts first. The work itself is not cancelled. */
 export const unlessAborted = async <T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> => {
   if (!signal) return work;
   const aborted = Promise.withResolvers<never>();

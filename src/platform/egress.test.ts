@@ -91,7 +91,7 @@ it('behind a proxy too only the address is asked for that a look-up allowed', as
   );
   const ask = async (host: string) => (await request(`http://${host}/`, { dispatcher })).body.text();
   expect(await ask('hook.example')).toBe('here');
-  // The time limit was for the way there.
+  // The timeout applies only to connecting, so the connection still works after it.
   await sleep(300);
   expect(await ask('hook.example')).toBe('here');
   await expect(ask('intranet.example')).rejects.toThrow('not public');

@@ -6,11 +6,11 @@ import { buildConnector } from 'undici';
 import { proxyOf } from './proxy.ts';
 
 export type Egress = {
-  /** For the proxy's answer, and then for the connection. */
+  /** Timeout in milliseconds, applied to the proxy's response and then to the connection. */
   readonly timeout?: number | undefined;
   /**
-   * Resolves host names instead of the system. Behind a proxy too: it is asked for the resolved address, because it
-   * could resolve the name to another one.
+   * Replaces the system's DNS lookup. With a proxy, the tunnel is opened to the resolved address, because the
+   * proxy could resolve the name differently.
    */
   readonly lookup?: LookupFunction | undefined;
   /** Certificates, if not the defaults. */
@@ -43,7 +43,7 @@ const addressOf = async (hostname: string, lookup: LookupFunction | undefined): 
   return isIPv6(host) ? `[${host}]` : host;
 };
 
-/** RFC 9110, section 9.3.6. */
+/** Opens an HTTP CONNECT tunnel through the proxy (RFC 9110, section 9.3.6). */
 const openTunnel = (proxy: URL, path: string, timeout: number): Promise<Socket> =>
   new Promise((resolve, reject) => {
     const user = decodeURIComponent(`${proxy.username}:${proxy.password}`);

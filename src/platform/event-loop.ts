@@ -2,7 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const longStepMs = 10;
 
-/** Enough for a short request to finish. It needs several turns of the event loop, so one `setImmediate` is not. */
+/**
+ * Long enough for a short request to finish. That takes several event-loop ticks, so one `setImmediate` is
+ * not enough.
+ */
 const pauseMs = 25;
 
 /**

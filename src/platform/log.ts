@@ -32,5 +32,5 @@ export const openLog = ({
   );
 };
 
-/** A log that writes nothing, for tests and for commands whose answer is all that matters. */
+/** A logger that writes nothing, for tests and for commands that print only their result. */
 export const silentLog = (): Log => pino({ level: 'silent' });

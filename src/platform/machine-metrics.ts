@@ -2,7 +2,7 @@ import { statfs } from 'node:fs/promises';
 import { Gauge } from 'prom-client';
 import type { Metrics } from './metrics.ts';
 
-/** Metrics of the disk that a folder is on: where it is full, nothing can be stored any more. */
+/** Registers gauges for the size and free space of the disk that contains a folder. */
 export const watchDisk = (metrics: Metrics, folder: string): void => {
   const registers = [metrics];
   const size = new Gauge({
@@ -15,7 +15,7 @@ export const watchDisk = (metrics: Metrics, folder: string): void => {
     help: 'Free space on the disk that contains LASTRO_HOME.',
     registers,
     async collect() {
-      // Made by whoever stores something first.
+      // The folder does not exist until something is first stored.
       const found = await statfs(folder).catch(() => undefined);
       if (!found) return;
       size.set(found.blocks * found.bsize);

@@ -3,7 +3,7 @@ import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 
 export type Metrics = Registry;
 
-/** A registry of its own for each process part, so that two of them in one process never collide. */
+/** Creates a separate metrics registry for a service, so that two services in one process never collide. */
 export const openMetrics = (service: string): Metrics => {
   const registry = new Registry();
   registry.setDefaultLabels({ service });

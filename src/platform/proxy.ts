@@ -1,10 +1,10 @@
 import { setGlobalProxyFromEnv } from 'node:http';
 import { Agent } from 'node:https';
 
-// The proxy on the way out of the bank's network: HTTPS_PROXY, HTTP_PROXY and NO_PROXY, as other programs read them.
-// Whoever opens connections in a way of their own takes it from here; undici's come from `egress.ts`.
+// The outbound proxy of the bank's network, from the conventional HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
+// Clients that open their own connections get it from here; undici clients use `egress.ts`.
 
-/** This machine, and where AWS gives a process its credentials: no proxy leads there. */
+/** Hosts that always bypass the proxy: loopback and the AWS credential endpoints. */
 const nearby = ['localhost', '127.0.0.1', '::1', '169.254.169.254', '169.254.170.2', '169.254.170.23'];
 
 const proxyEnv = ({ env } = process) => ({
@@ -13,7 +13,7 @@ const proxyEnv = ({ env } = process) => ({
   no_proxy: [...nearby, env.no_proxy || env.NO_PROXY || ''].join(','),
 });
 
-/** Makes `fetch` and Node's own requests use the proxy, where there is one. Call it before the first request. */
+/** Makes `fetch` and Node's own requests use the proxy, if one is set. Call it before the first request. */
 export const useProxy = (): void => {
   const settings = proxyEnv();
   if (settings.http_proxy || settings.https_proxy) setGlobalProxyFromEnv(settings);
@@ -21,7 +21,10 @@ export const useProxy = (): void => {
 
 type AwsTimeouts = { connectionTimeout?: number; requestTimeout?: number; socketTimeout?: number };
 
-/** Limits silence rather than duration, so a large upload may be slow. With the SDK's retries, a call ends in about a minute. */
+/**
+ * Default AWS timeouts. They limit inactivity, not duration, so a large upload may be slow. With the SDK's
+ * retries, a hung call ends in about a minute.
+ */
 const defaultTimeouts: AwsTimeouts = { connectionTimeout: 5_000, socketTimeout: 12_000 };
 
 /** The `requestHandler` of an AWS client. The SDK has no timeout by default, and only warns when one passes. */
@@ -31,7 +34,10 @@ export const awsRequests = (timeouts: AwsTimeouts = defaultTimeouts) => ({
   httpsAgent: new Agent({ keepAlive: true, maxSockets: 50, proxyEnv: proxyEnv() }),
 });
 
-/** The proxy on the way to an address; undefined: there is none. A name in NO_PROXY stands for all below it too. */
+/**
+ * Returns the proxy for an address, or undefined for a direct connection. A name in NO_PROXY also matches its
+ * subdomains.
+ */
 export const proxyOf = ({
   protocol,
   hostname,

@@ -5,8 +5,8 @@ import { connectionsOf } from './connections/connections.ts';
 const realSystems = ['DATABASE_URL', 'OBJECT_STORE', 'OIDC_ISSUER', 'PARTNERS_URL'] as const;
 
 /**
- * Whether the sandbox stands in for the issuer and the partners. It does for all real systems or for none: anyone can
- * have an admin token of its issuer, and what its partners answer is made up.
+ * Whether the sandbox replaces the issuer and the partners. It does so only if no real system is configured,
+ * since anyone can get an admin token from its issuer and its partners' data is made up.
  */
 export const usesSandbox = (
   config: Pick<Config, (typeof realSystems)[number] | 'LASTRO_CONNECTIONS'>,
@@ -14,7 +14,7 @@ export const usesSandbox = (
   realSystems.every((name) => config[name] === undefined) &&
   Object.keys(connectionsOf(config).partners).length === 0;
 
-/** @throws ExpectedError if a setting without a default is not set */
+/** Returns a setting that has no default outside the sandbox. @throws ExpectedError if it is not set */
 export const requireSetting = (config: Config, name: 'PARTNERS_URL' | 'OIDC_ISSUER'): string => {
   const value = config[name];
   if (value !== undefined) return value;

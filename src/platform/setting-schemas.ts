@@ -31,7 +31,7 @@ export const isNetwork = (text: string): boolean => {
 export const count = (least: number, most: number) => z.coerce.number().int().min(least).max(most);
 export const byteSize = z.string().regex(/^\d+(MB|GB)$/, 'expected a size such as 800MB');
 
-/** `name=0.20,other=1`: names with their prices. */
+/** Parses a price list such as `name=0.20,other=1`. */
 export const prices = z
   .string()
   .regex(

@@ -16,7 +16,7 @@ export type KafkaTopic = KafkaAddress & {
 /** A stream of Kinesis. Credentials are those of AWS' own settings. */
 export type KinesisStream = { readonly kind: 'kinesis'; readonly region: string; readonly stream: string };
 
-/** The messages that the desk itself sends. */
+/** The stream of messages that the order desk itself sends (its outbox). */
 export type DeskMessages = { readonly kind: 'outbox' };
 
 /** Where a stream's events come from; its name is that of its table, `bronze.<name>`. */
@@ -42,7 +42,10 @@ const parseAddress = (address: string): StreamSetting['source'] | undefined => {
   return { kind: 'kafka', topic, ...brokers, ...(keyFormat && { keyFormat }) };
 };
 
-/** `powers=kafka://broker:9092/partners.powers messages=outbox:`. An error repeats no address: it may hold a password. */
+/**
+ * Parses stream settings such as `powers=kafka://broker:9092/partners.powers messages=outbox:`. Errors do not
+ * quote addresses, which may contain passwords.
+ */
 export const streamSettings = z.string().transform((text, context): readonly StreamSetting[] => {
   const found = text
     .split(/\s+/)

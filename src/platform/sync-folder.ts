@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises';
 
-/** Has the names in a folder on disk: `sync` of a new file alone may lose its name with the machine. */
+/** Flushes a folder's entries to disk. Syncing only a new file can still lose its name in a crash. */
 export const syncFolder = async (folder: string): Promise<void> => {
   await using handle = await open(folder, 'r');
   await handle.sync();

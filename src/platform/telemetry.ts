@@ -11,7 +11,7 @@ export const startTelemetry = async ({
   endpoint: string;
   service: string;
 }): Promise<{ close: () => Promise<void> }> => {
-  // Loaded only where traces are sent: three hundred modules.
+  // Imported lazily, since these packages load about 300 modules.
   const [{ OTLPTraceExporter }, { resourceFromAttributes }, { BatchSpanProcessor, NodeTracerProvider }] =
     await Promise.all([
       import('@opentelemetry/exporter-trace-otlp-http'),
@@ -20,7 +20,7 @@ export const startTelemetry = async ({
     ]);
   const exporter = new OTLPTraceExporter({
     url: `${endpoint.replace(/\/$/, '')}/v1/traces`,
-    // A collector that is away must not hold up the end of the process, which sends what is left.
+    // An unreachable collector must not delay shutdown, which flushes the remaining spans.
     timeoutMillis: 3_000,
   });
   const provider = new NodeTracerProvider({

@@ -59,7 +59,9 @@ export const forEachItem = (cursor: Cursor, item: () => void): void => {
   }
 };
 
-/** Accounts for text that is about to be produced. */
+/**
+ * Subtracts `length` characters from the cursor's output budget. @throws AvroError if the budget is exceeded
+ */
 export const spend = (cursor: Cursor, length: number): void => {
   cursor.budget -= length;
   if (cursor.budget < 0) throw new AvroError('the value exceeds the size limit when decoded to JSON');
@@ -218,7 +220,9 @@ export const avroReader = (schema: string, references: readonly string[] = []): 
   }
 };
 
-/** Bytes that are exactly one value, as JSON text of at most `maxLength` characters. @throws AvroError */
+/**
+ * Decodes bytes that hold exactly one value to JSON text of at most `maxLength` characters. @throws AvroError
+ */
 export const avroToJson = (read: AvroReader, bytes: Buffer, maxLength: number): string => {
   const cursor = { bytes, at: 0, budget: maxLength };
   const text = read(cursor);

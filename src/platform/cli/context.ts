@@ -4,8 +4,8 @@ import type { Pool } from 'pg';
 import type { Config } from '../config.ts';
 
 /**
- * What a command may touch. Standard output carries only the answer; progress and logs go to `stderr`.
- * `postgres` is lazy: a command that never calls it starts no database.
+ * The I/O and services available to a command. Standard output carries only the result; progress and logs go
+ * to `stderr`. `postgres` is lazy: a command that never calls it starts no database.
  */
 export type CliContext = {
   readonly env: NodeJS.ProcessEnv;
@@ -15,14 +15,20 @@ export type CliContext = {
   /** Aborted on SIGINT and SIGTERM: long work stops at its next safe point. */
   readonly signal: AbortSignal;
   readonly config: () => Config;
-  /** A pool on `DATABASE_URL`, or on the embedded PostgreSQL, started when none is running. Migrated. */
+  /**
+   * Returns a pool on `DATABASE_URL`, or on the embedded PostgreSQL, which is started if needed. Migrations
+   * are applied.
+   */
   readonly postgres: () => Promise<Pool>;
 };
 
 /** Adds a capability's commands to the program. Each capability's `cli.ts` exports one. */
 export type RegisterCommands = (program: Command, context: CliContext) => void;
 
-/** Writes and waits while the reader is slow, so that large answers to a pipe neither grow memory nor get cut. */
+/**
+ * Writes to a stream and waits for the flush, so that large output to a slow pipe is neither buffered nor
+ * truncated.
+ */
 export const write = (stream: Writable, text: string | Uint8Array): Promise<void> =>
   new Promise((resolve, reject) => {
     stream.write(text, (error) => (error ? reject(error) : resolve()));
@@ -36,7 +42,7 @@ export const writeOutput = (
   text: string,
 ): Promise<void> => write(stdout, json ? `${JSON.stringify(value)}\n` : `${text}\n`);
 
-/** Opens what a command works with, and closes it whatever comes. */
+/** Runs `work` with a resource and closes the resource afterwards, even if `work` throws. */
 export const withOpened = async <Opened extends { readonly close: () => Promise<void> }, Result>(
   opening: Promise<Opened>,
   work: (opened: Opened) => Promise<Result>,

@@ -5,27 +5,27 @@ import { messageOf } from '../../shared/errors.ts';
 import { allowDefinitionImports } from './definition-imports.ts';
 import { ExpectedError } from './errors.ts';
 
-/** A file that declares nothing, with the reason. It does not prevent other files from being used. */
+/** A file that yields no declaration, with the reason. It does not prevent other files from being used. */
 export type BrokenFile = { readonly file: string; readonly error: string };
 
 export type Declared<Declaration> = { readonly declared: Declaration; readonly file: string };
 
 export type DeclaredFiles<Kit, Declaration> = {
-  /** Which setting named the folder. */
+  /** Name of the setting that points to the folder, for error messages. */
   readonly setting: string;
   /** The argument of a file whose default export is a function. */
   readonly kit: Kit;
   readonly isDeclared: (value: unknown) => value is Declaration;
-  /** `what definePipeline gives` */
+  /** Description of the expected default export, for error messages. */
   readonly expected: string;
   readonly docs: string;
-  /** The files are the user's: they can change while processes run, and can import `lastro`. */
+  /** True for user files, which can change while processes run and can import `lastro`. */
   readonly fresh: boolean;
 };
 
 /**
- * What the TypeScript and JavaScript files of a folder declare, in the order of their names. A file's default export is
- * the declaration, or a function that gives it from the kit.
+ * Loads the declarations from a folder's TypeScript and JavaScript files, sorted by file name. A file's
+ * default export is the declaration, or a function that builds it from the kit.
  */
 export const loadDeclared = async <Kit, Declaration>(
   folder: string,
@@ -49,7 +49,7 @@ const loadFile = async <Kit, Declaration>(
 ): Promise<Declared<Declaration> | BrokenFile> => {
   let given: unknown;
   try {
-    // Modules are kept by their address: with the time of its change a worker takes a file that was mended.
+    // Node caches modules by URL. Adding the modification time makes a worker reload a file that was edited.
     const { mtimeMs } = await stat(file);
     const address = `${pathToFileURL(file).href}${fresh ? `?changed=${Math.round(mtimeMs * 1000)}` : ''}`;
     const module = (await import(address)) as { default?: unknown };

@@ -15,7 +15,10 @@ export const reloadDefinitions = (): void => {
   generation++;
 };
 
-/** Node caches a module by its URL. Packages and Lastro's own modules keep theirs. */
+/**
+ * Adds the reload generation to a definition file's URL, to bypass Node's module cache. URLs of packages and
+ * of Lastro's own modules are unchanged.
+ */
 const inGeneration = (url: string, specifier: string, parent = ''): string => {
   const isOwn = [...folders].some((each) => url.startsWith(each)) || /[?&]generation=/.test(parent);
   const isShared = url.includes('/node_modules/') || url.startsWith(new URL('..', library).href);

@@ -1,11 +1,11 @@
 import { codeOf, firstError } from '../../shared/errors.ts';
 
 /**
- * A failure that is no fault of this program: a wrong call, bad input, a table that somebody holds, a source that
- * answers nonsense. Its message says all: what was expected, what was found, and what to do. Terminals, run records
- * and incidents show it without a stack trace. Subclasses are for callers that branch on them.
+ * A failure that is not a bug in this program, such as wrong usage, bad input, a locked table or an invalid
+ * response from a source. The message says what was expected, what was found, and what to do. Terminals, run
+ * records and incidents show it without a stack trace. Subclasses are for callers that branch on them.
  *
- * Exit codes: 1 the answer is "no" or the work failed, 2 the call itself is wrong (unknown option, unreadable input).
+ * Exit codes: 1 for a negative result or failed work, 2 for wrong usage (unknown option, unreadable input).
  */
 export class ExpectedError extends Error {
   readonly exitCode: number;
@@ -17,15 +17,18 @@ export class ExpectedError extends Error {
   }
 }
 
-/** What the system calls (`ENOSPC`, `EDQUOT`, `EFBIG`) and PostgreSQL (SQLSTATE 53100) say of a full disk. */
+/**
+ * Error codes for a full disk, from system calls (`ENOSPC`, `EDQUOT`, `EFBIG`) and PostgreSQL (SQLSTATE
+ * 53100).
+ */
 const diskFullCodes = new Set(['ENOSPC', 'EDQUOT', 'EFBIG', '53100']);
 
-/** Where the error crossed a thread or DuckDB, only its words are left. */
+/** Matches a full disk by message, since an error that crossed a thread or DuckDB has lost its code. */
 const diskFullWords = /\bENOSPC\b|No space left on device|Disk quota exceeded/;
 
 /**
- * The expected failure behind an error: itself, work that was stopped from outside, or a full disk. Undefined: the
- * error is a mistake of ours, and its stack trace is what helps.
+ * Returns an `ExpectedError` if the failure already is one, or is an interruption or a full disk. Returns
+ * undefined for anything else, which is treated as a bug and shown with its stack trace.
  */
 export const expectedError = (failure: unknown): ExpectedError | undefined => {
   const error = firstError(failure);

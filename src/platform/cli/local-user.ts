@@ -1,6 +1,9 @@
 import { userInfo } from 'node:os';
 
-/** Who runs this process, for records. A container may run it as a user without a name, which Node can't look up. */
+/**
+ * Returns the OS user of this process, for records. Falls back to the uid, since a container's user may have
+ * no name.
+ */
 export const localUser = (): string => {
   try {
     return userInfo().username;

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import { mayHaveThousands, thousandsAdvice } from '../../shared/written/number.ts';
 
-/** Parses an integer option from `least` to `most`. */
+/** Returns a parser for an integer option from `min` to `max`. */
 export const integerOption =
   (least = 1, most = Number.MAX_SAFE_INTEGER) =>
   (text: string): number => {

@@ -7,7 +7,10 @@ export type ProgressStream = Pick<CliContext['stderr'], 'isTTY'> & {
 const terminalEveryMs = 100;
 const logEveryMs = 5_000;
 
-/** Says how far work has come: in one line that changes where the stream is a terminal, in one each five seconds where it is a log. */
+/**
+ * Reports progress. On a terminal it updates one line in place; otherwise it writes a line every five
+ * seconds.
+ */
 export const openProgressLine = (stream: ProgressStream, now: () => number = () => performance.now()) => {
   const isTerminal = stream.isTTY === true;
   let shownAt = now();
@@ -18,7 +21,7 @@ export const openProgressLine = (stream: ProgressStream, now: () => number = () 
   };
   return {
     isTerminal,
-    /** `isLast`: a terminal shows it however soon it comes. */
+    /** Shows the progress text, throttled. On a terminal, `isLast` bypasses the throttle. */
     show: (text: () => string, isLast = false): void => {
       const at = now();
       if (at - shownAt < (isTerminal ? terminalEveryMs : logEveryMs) && !(isTerminal && isLast)) return;
@@ -26,7 +29,7 @@ export const openProgressLine = (stream: ProgressStream, now: () => number = () 
       isShown = true;
       stream.write(isTerminal ? `\r\u001b[K${text()}` : `${text()}\n`);
     },
-    /** A line of its own, between those that change. */
+    /** Clears the progress line and prints a permanent message. */
     notice: (message: string): void => {
       end();
       stream.write(`${message}\n`);

@@ -1,6 +1,6 @@
 type Row = Record<string, string | number>;
 
-/** Columns as wide as what is in them; numbers to the right. */
+/** Formats rows as a text table with columns sized to their contents and numbers right-aligned. */
 export const table = (rows: readonly Row[]): string => {
   const names = Object.keys(rows[0] ?? {});
   const widths = names.map((name) => Math.max(name.length, ...rows.map((row) => String(row[name]).length)));

@@ -5,21 +5,26 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { codeOf } from '../../shared/errors.ts';
 
-// What a process stages on disk is gone with it, unless it was killed. Every process therefore works in a folder
-// whose name says which process it is, and whoever comes next removes the folders of those that are gone.
+// A process removes its temporary files on exit, but cannot if it is killed. Each process therefore uses a
+// folder whose name identifies it, and later processes remove the folders of dead ones.
 
 const beatEveryMs = 10 * 60_000;
 
-/** A process of another machine can't be looked at: its folder is left until its heartbeat is this old. */
+/**
+ * A process on another machine cannot be inspected, so its folder is kept until its heartbeat is this old.
+ */
 const silentForMs = 24 * 3_600_000;
 
 type ProcessIdentity = { pid: number; started: string; machine: string };
 
-/** Field 22 of /proc/<pid>/stat (proc(5)), in clock ticks since the machine started; state is field 3. */
+/**
+ * Reads a process's state (field 3) and start time (field 22, in clock ticks since boot) from
+ * /proc/<pid>/stat.
+ */
 const statOf = (pid: number | 'self'): { state: string; started: string } | undefined => {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The program's name stands in parentheses and may hold any of them itself.
+    // The program name is in parentheses and may itself contain parentheses.
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
     return { state: fields[0] ?? '', started: fields[19] ?? '' };
   } catch {
@@ -28,8 +33,8 @@ const statOf = (pid: number | 'self'): { state: string; started: string } | unde
 };
 
 /**
- * What makes a process id mean something: this start of this machine, and this container of it. Elsewhere than on
- * Linux the machine's name has to do.
+ * Identifies the scope in which a pid is meaningful: this boot and this pid namespace. Outside Linux it uses
+ * the host name.
  */
 const thisMachine = (): string => {
   let name = hostname();
@@ -61,12 +66,12 @@ export const processExists = (pid: number): boolean => {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // EPERM: it is there, and belongs to another user.
+    // EPERM means that the process exists but belongs to another user.
     return codeOf(error) !== 'ESRCH';
   }
 };
 
-/** Whether a process of this machine has ended. A process id that was given out again has another start. */
+/** Whether a process on this machine has ended. A reused pid is detected by its different start time. */
 const hasEnded = ({ pid, started }: ProcessIdentity): boolean => {
   if (!processExists(pid)) return true;
   const found = statOf(pid);
@@ -85,9 +90,9 @@ export const isProcessRunning = (name: string): boolean => {
 const made = new Map<string, Promise<string>>();
 
 /**
- * The folder of this process under `<home>/tmp`, for what need not outlive it. It is removed when the process ends;
- * where it was killed, the next process that asks for its own (or `removeDeadWorkFolders`) removes it. Folders of
- * live processes are never touched, whoever they are.
+ * Returns this process's temporary folder under `<home>/tmp`. It is removed on exit. If the process is
+ * killed, the next process that creates its own folder (or `removeDeadWorkFolders`) removes it. Folders of
+ * live processes are never touched.
  */
 export const workFolder = async (home: string): Promise<string> => {
   let folder = made.get(home);
@@ -129,7 +134,7 @@ const makeFolder = async (home: string): Promise<string> => {
   return folder;
 };
 
-/** Removes the folders of processes that are gone; answers their names. */
+/** Removes the work folders of dead processes and returns their names. */
 export const removeDeadWorkFolders = async (home: string): Promise<string[]> => {
   const parent = join(home, 'tmp');
   const machine = thisMachine();
@@ -141,7 +146,7 @@ export const removeDeadWorkFolders = async (home: string): Promise<string[]> => 
     const path = join(parent, name);
     const dead = identity.machine === machine ? hasEnded(identity) : await isSilent(path);
     if (!dead) continue;
-    // Two processes may remove the same one at once: what the other took first is no failure.
+    // Two processes may remove the same folder at once, so missing files are not an error.
     await rm(path, { recursive: true, force: true, maxRetries: 2 });
     removed.push(name);
   }

@@ -11,7 +11,7 @@ export const snakeCase = (title: string): string =>
     .replace(/[^\p{L}\p{N}]+/gu, '_')
     .replace(/^_|_$/g, '');
 
-/** What two titles share if they differ only in case, accents, spaces and punctuation. */
+/** Returns a comparison key for a title that ignores case, accents, spaces and punctuation. */
 export const titleKey = (title: string): string => snakeCase(title).replaceAll('_', '') || title;
 
 /** The names made distinct, ignoring case: a second `valor` is `valor_2`, and an empty third name is `column_3`. */
@@ -35,7 +35,10 @@ export const columnName = (title: string): string => snakeCase(title).replace(/^
 /** Titles as distinct lower-case snake case names that do not start with a digit. */
 export const columnNames = (titles: readonly string[]): string[] => distinctNames(titles.map(columnName));
 
-/** The rule of pipelines without the common rules, whose tables depend on it: `Nº Contrato` is `n__contrato`. */
+/**
+ * The legacy naming rule, for pipelines that do not use the common rules. Their tables depend on it: `Nº
+ * Contrato` is `n__contrato`.
+ */
 export const asciiName = (field: string): string =>
   field
     .slice(0, 60)

@@ -7,7 +7,10 @@ const [quote, backslash, colon, minus, zero, nine] = [0x22, 0x5c, 0x3a, 0x2d, 0x
 const isDigit = (code: number): boolean => code >= zero && code <= nine;
 const numberToken = /[-+.eE0-9]+/y;
 
-/** The exact value in a list of one, or undefined if `JSON.parse` fails or its result cannot be made exact. */
+/**
+ * Parses with `JSON.parse` and restores exact numbers. Returns the value in a one-element array, or undefined
+ * if parsing fails or the result cannot be made exact.
+ */
 export const parseNatively = (text: string): unknown[] | undefined => {
   const root: unknown[] = [];
   try {

@@ -15,9 +15,9 @@ export type OutboundRequest = {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: string | undefined;
-  /** Its reason is thrown when it aborts. */
+  /** Aborts the request, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** For the whole request, unless the connection sets its own. */
+  /** Timeout for the whole request. The connection's own timeout takes precedence. */
   readonly timeoutMs?: number | undefined;
   /** Max size of the response body. Default 1 MiB; 0 discards the body. */
   readonly maxBytes?: number | undefined;
@@ -46,7 +46,7 @@ export type ClientOptions = {
   readonly publicToo?: boolean;
 };
 
-/** Renewed certificate files are used by connections that are opened this much later. */
+/** How often certificate files are reloaded, so that new connections use renewed certificates. */
 const certificateReloadMs = 60_000;
 
 const openConnector = (
@@ -95,7 +95,7 @@ const responseOf = async (
   const headers: Record<string, string> = {};
   for (const [name, value] of Object.entries(given)) headers[name] = String(value ?? '');
   if (maxBytes === 0) {
-    // Only a connection whose body ends in time can be used again.
+    // Drain the body, since the connection can be reused only if the body is read to its end.
     await body.dump({ limit: 65_536, ...(signal ? { signal } : {}) }).catch(() => {});
     return { status, headers, body: new Uint8Array() };
   }
@@ -184,7 +184,7 @@ export const openHttpClients = (
   options: ClientOptions = {},
 ): HttpClient => {
   const other = openHttpClient({}, options);
-  // An operator who lists an address trusts it.
+  // Addresses that the operator listed are trusted, so `isAllowed` does not apply to them.
   const listed = new Map(
     connections.map((each) => [each, openHttpClient(each, { ...options, isAllowed: undefined })]),
   );

@@ -25,8 +25,8 @@ export class AddressRefused extends Error {
 }
 
 /**
- * Resolves a host for the connection itself, so that the checked address is the one that is used: a name that resolves
- * differently the second time gains nothing.
+ * Returns a DNS lookup that rejects disallowed addresses. The connection uses the checked address itself,
+ * which prevents DNS rebinding.
  */
 export const guardedLookup =
   (isAllowed: (address: string) => boolean): LookupFunction =>

@@ -11,15 +11,18 @@ export type PostForm = (request: {
 }) => Promise<{ readonly status: number; readonly body: Uint8Array }>;
 
 /**
- * Gives a valid access token. Pass a token that a server refused to get another one.
- * @throws ConnectionError
+ * Returns a valid access token. Pass a token that a server rejected to force a renewal. @throws
+ * ConnectionError
  */
 export type TokenSource = (refused?: string) => Promise<string>;
 
-/** A token is renewed this long before it expires, or after four fifths of a short life. */
+/** A token is renewed this long before it expires, or at 80% of its lifetime if that is later. */
 const marginMs = 30_000;
 
-/** A server that refuses every token must not make each request fetch a new one. */
+/**
+ * Min interval between forced renewals, so that a server that rejects every token does not cause a fetch per
+ * request.
+ */
 const forcedRenewalPauseMs = 1_000;
 
 /**
@@ -46,7 +49,10 @@ const objectIn = (body: Uint8Array): Record<string, unknown> => {
   }
 };
 
-/** Of an error response only the code is quoted: its description may repeat what was sent. */
+/**
+ * Converts a token error response. Only the error code is quoted, since the description may echo the
+ * credentials.
+ */
 const refusal = (status: number, { error }: Record<string, unknown>): ConnectionError => {
   const code = typeof error === 'string' && /^\w{1,40}$/.test(error) ? ` (${error})` : '';
   const isTransient = status >= 500 || status === 429 || status === 408;
@@ -118,7 +124,8 @@ export const openTokenSource = (
     }
     if (!held || now() >= held.expiresAt) return renew();
     if (now() >= held.renewAt) {
-      // In the background, once a second at most: the token is still valid, even if the endpoint is down.
+      // Renew in the background, at most once a second. The current token stays usable even if the endpoint
+      // is down.
       held.renewAt = now() + 1_000;
       renew().catch(() => {});
     }

@@ -39,7 +39,8 @@ export const readBody = async (
   let body = parts.length === 1 && parts[0] ? parts[0] : Buffer.concat(parts, size);
   if (size === 0) return body;
   for (const coding of (contentEncoding.toLowerCase().match(/[^\s,]+/g) ?? []).slice(-3).reverse()) {
-    // Servers also put `identity`, `none` or a charset here; the reader of the body notices real garbage.
+    // Unknown codings (`identity`, `none`, a charset) are ignored. A body that is really undecodable fails
+    // when it is parsed.
     const decode = decoders.get(coding);
     if (!decode) continue;
     body = await decode(body, { maxOutputLength: maxBytes }).catch((cause: unknown) => {

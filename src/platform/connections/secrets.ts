@@ -26,15 +26,15 @@ export const pemOf = (source: TlsSettings['ca']): string | undefined =>
   source === undefined ? undefined : secretValue(typeof source === 'string' ? { file: source } : source);
 
 /**
- * Loads the certificates of a connection. `tls.ca` replaces the public authorities, unless `publicToo`.
- * @throws ConnectionError if a file is missing, or the key does not open or match
+ * Loads a connection's certificates. `tls.ca` replaces the public authorities, unless `publicToo` is set.
+ * @throws ConnectionError if a file is missing, or the key cannot be decrypted or does not match
  */
 export const tlsOptionsOf = (
   { ca, cert, key, pfx, passphrase, serverName }: TlsSettings,
   { publicToo = false } = {},
 ): { secureContext: SecureContext; servername?: string } => {
   const authorities = pemOf(ca);
-  // OpenSSL ignores text that is not a certificate, and would then trust nobody without saying why.
+  // OpenSSL silently ignores text that is not a certificate, and would then trust no server.
   if (authorities !== undefined && !authorities.includes('-----BEGIN CERTIFICATE-----'))
     throw new ConnectionError('credentials', 'tls.ca: expected certificates in PEM format');
   const material = {

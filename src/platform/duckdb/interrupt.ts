@@ -1,8 +1,8 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 
 /**
- * Ends what a connection is doing when the signal aborts; call the answer when the work is over. An interrupt that
- * comes between two statements is forgotten, so it is repeated until then.
+ * Interrupts the connection's query when the signal aborts. Call the returned function when the work is done.
+ * DuckDB ignores an interrupt that arrives between statements, so it is repeated until then.
  */
 export const interruptOn = (signal: AbortSignal, connection: DuckDBConnection): (() => void) => {
   let repeat: NodeJS.Timeout | undefined;

@@ -2,13 +2,14 @@ import { digitRules } from '../../shared/mask.ts';
 import { quoteText } from './session.ts';
 
 /**
- * `maskText` of src/shared/mask.ts as SQL for DuckDB, so that a file of a million rows is masked while it is copied. The
- * rules of digits are the same; that of mailboxes is said in RE2's words. A property test holds the two against each other.
+ * Applies one masking rule in DuckDB SQL. This file mirrors `maskText` of src/shared/mask.ts, so that large
+ * files are masked while they are copied. The digit rules are shared, and the e-mail rule is rewritten for
+ * RE2. A property test checks that both agree.
  */
 export const replacedSql = (value: string, [pattern, stays]: readonly [string, string]): string =>
   `regexp_replace(${value}, ${quoteText(pattern)}, '${stays.replaceAll('$', '\\')}', 'g')`;
 
-/** What is masked in text, in words that RE2 and Java's engines read alike; `$1` stays. */
+/** Masking rules as [pattern, replacement], in syntax that RE2 and Java's regex engines interpret alike. */
 export const maskRules = [
   ['([\\w.+-])[\\w.+-]*(@[\\w-]+(?:\\.[\\w-]+)+)', '$1***$2'] as const,
   ...digitRules,
@@ -21,8 +22,8 @@ export const maskRules = [
 const suspicion = quoteText(['@', ...digitRules.map(([pattern]) => pattern)].join('|'));
 
 /**
- * `value` (SQL text) masked. A text that is nothing but a CPF, as ids of clients are, is cut instead of searched: a
- * tenth of the time.
+ * Returns SQL that masks the text expression `value`. A bare CPF, such as a client id, is masked by slicing,
+ * which is ten times faster than the regexes.
  */
 export const maskSql = (value: string): string => {
   const masked = maskRules.reduce(replacedSql, value);
@@ -40,16 +41,16 @@ export const columnMaskRules = [
   ...maskRules,
 ].map(([pattern, stays]) => [`^(?:${pattern})$`, stays] as const);
 
-/** A `masked` column's value (SQL text): its mask, or null if no rule recognises it. */
+/** Returns SQL that masks the expression `value` of a `masked` column, and yields null if no rule matches. */
 export const columnMaskSql = (value: string): string =>
   `CASE ${columnMaskRules.map((rule) => `WHEN regexp_matches(${value}, ${quoteText(rule[0])}) THEN ${replacedSql(value, rule)}`).join(' ')} END`;
 
-/** `list` (SQL, of texts) with each text masked. */
+/** Returns SQL that masks each string of the list expression `list`. */
 export const maskListSql = (list: string): string => `list_transform(${list}, lambda x: ${maskSql('x')})`;
 
 /**
- * Whether a row of these texts and lists (SQL) may have something to mask: one look at all of them together, because
- * what is in one is in their join. Looking at each takes four times as long.
+ * Returns a SQL condition for whether any of these text and list expressions may need masking. It runs one
+ * match on their concatenation, which is four times faster than matching each.
  */
 export const suspectSql = ({
   texts,

@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { type DuckDBConnection, DuckDBInstance, type Json } from '@duckdb/node-api';
 
 export type DuckOptions = {
-  /** As DuckDB writes it: `400MB`. Above it, work spills to the temporary folder or fails; the process survives. */
+  /**
+   * Memory limit in DuckDB's notation, such as `400MB`. Above it, a query spills to disk or fails; the
+   * process survives.
+   */
   readonly memoryLimit?: string;
   readonly threads?: number;
   /** Parent of the session's own folder, which `close` removes. Default: the system's. */
@@ -12,14 +15,14 @@ export type DuckOptions = {
   readonly maxTemporarySize?: string;
 };
 
-/** A bounded DuckDB in memory, closed by `close` or at the end of the scope that has it by `await using`. */
+/** An in-memory DuckDB with resource limits. Close it with `close` or `await using`. */
 export type DuckSession = AsyncDisposable & {
   readonly connection: DuckDBConnection;
-  /** The session's own folder for staged files; removed by `close`. DuckDB's spill lies beside them. */
+  /** The session's folder for staged files and DuckDB's spill files. `close` removes it. */
   readonly folder: string;
   /** The memory limit, for work that is split to fit it. */
   readonly memoryBytes: number;
-  /** A further connection for work at the same time, in UTC as the first. Closed with the session. */
+  /** Opens another connection for concurrent work, also in UTC. It is closed with the session. */
   readonly connect: () => Promise<DuckDBConnection>;
   readonly close: () => Promise<void>;
 };
@@ -27,9 +30,9 @@ export type DuckSession = AsyncDisposable & {
 export type RowObject = Record<string, Json>;
 
 /**
- * Opens DuckDB with bounded memory, spill and threads, in UTC (timestamps would otherwise be written in the
- * machine's zone), with no extension ever fetched or loaded, and the insertion order not kept: keeping it makes
- * many-file reads quadratic and holds whole row groups back. Add ORDER BY where order matters.
+ * Opens DuckDB with limits on memory, spill and threads, in UTC (timestamps would otherwise use the machine's
+ * zone). Extensions are never fetched or loaded. Insertion order is not preserved, since that makes many-file
+ * reads quadratic and buffers whole row groups: add ORDER BY if order matters.
  */
 export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession> => {
   const { memoryLimit = '400MB' } = options;
@@ -55,8 +58,8 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
       autoinstall_known_extensions: 'false',
       autoload_known_extensions: 'false',
       allow_community_extensions: 'false',
-      // With it, DuckDB 1.5 describes a file that was written again within a second, with as many bytes, by the footer
-      // that it had before: a manifest would get the bounds of other rows, and queries skip the file.
+      // With this cache, DuckDB 1.5 uses the old footer of a file overwritten with the same size within a
+      // second. A manifest would then get the wrong column bounds, and queries would skip the file.
       enable_external_file_cache: 'false',
     });
     const opened = instance;
@@ -84,21 +87,21 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
 /** The bytes of a size such as `400MB` or `2GB`. */
 export const bytesOf = (size: string): number => Number.parseFloat(size) * (/gi?b$/i.test(size) ? 1e9 : 1e6);
 
-/** Runs one statement and gives its rows with values as JSON (decimals, longs and times as text). */
+/** Runs one statement and returns its rows as JSON values (decimals, longs and times as strings). */
 export const allRows = async (connection: DuckDBConnection, sql: string): Promise<RowObject[]> =>
   (await connection.runAndReadAll(sql)).getRowObjectsJson();
 
-/** A text literal of SQL. */
+/** Quotes text as a SQL string literal. */
 export const quoteText = (text: string): string => {
-  // DuckDB takes the statement as a C string: what follows a NUL would silently be cut off.
+  // DuckDB takes the statement as a C string, so anything after a NUL would be silently dropped.
   if (text.includes('\0')) throw new Error(`SQL text must not contain NUL, found ${JSON.stringify(text)}`);
   return `'${text.replaceAll("'", "''")}'`;
 };
 
-/** A SQL literal for exactly this file: DuckDB would take the brackets of `report [1].csv` for a pattern. */
+/** Quotes a path with glob characters escaped. DuckDB would otherwise treat `report [1].csv` as a pattern. */
 export const literalPath = (path: string): string => quoteText(path.replace(/[*?[]/g, '[$&]'));
 
-/** A name of SQL, whatever its characters. */
+/** Quotes a SQL identifier. */
 export const quoteName = (name: string): string => {
   if (name.includes('\0'))
     throw new Error(`a SQL identifier must not contain NUL, found ${JSON.stringify(name)}`);

@@ -57,7 +57,9 @@ export const skippedTexts = ({ skipped }: Assumptions): string[] =>
     return `skipped ${count} ${what} row${count > 1 ? 's' : ''} (${where})${option ? `; see ${option}` : ''}`;
   });
 
-/** What was assumed about a column's values, beyond its type; empty if nothing was. */
+/**
+ * Describes the conventions assumed for a column's values, such as a decimal comma. Empty if there are none.
+ */
 export const conventionText = ({ type, decimal, dateOrder, centuryStart, note }: Column): string =>
   [
     decimal === ',' && type !== 'string' && 'decimal comma',

@@ -43,14 +43,17 @@ const wideEncoding = (head: Buffer): string | undefined => {
   return odd > even ? 'utf-16le' : 'utf-16be';
 };
 
-/** Whether a fair share of the accents is UTF-8. A few such pairs occur in Windows-1252 by chance. */
+/**
+ * Whether a significant share of the non-ASCII bytes forms UTF-8 sequences. A few occur in Windows-1252 by
+ * chance.
+ */
 const hasUtf8Text = (bytes: Buffer, minimum: number): boolean => {
   const text = bytes.toString('latin1');
   const sequences = text.match(/\xc3[\x80-\xbf]|\xe2\x80[\x80-\xbf]/g)?.length ?? 0;
   return sequences >= minimum && sequences * 8 >= (text.match(/[\x80-\xff]/g)?.length ?? 0);
 };
 
-/** The length without a UTF-8 sequence that the next chunk completes. */
+/** Returns the length of the bytes, excluding an incomplete UTF-8 sequence at the end. */
 const completeLength = (bytes: Buffer): number => {
   for (let back = 1; back <= Math.min(3, bytes.length); back++) {
     const byte = bytes[bytes.length - back] ?? 0;

@@ -1,6 +1,6 @@
 import { ExpectedError } from '../cli/errors.ts';
 
-/** Why a file or one of its rows cannot be read. Callers that speak another language choose their words by it. */
+/** Codes for why a file or row cannot be read. Callers use them to choose translated messages. */
 export const fileErrorCodes = [
   'unreadable',
   'unsupported-format',

@@ -14,7 +14,7 @@ const reasons: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
 };
 
-/** The system's error about a file, as a FileError. */
+/** Converts a file system error to a FileError. */
 export const unreadable = (name: string, error: unknown): FileError =>
   new FileError('unreadable', { name }, reasons[codeOf(error)] ?? messageOf(error));
 

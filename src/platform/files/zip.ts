@@ -6,7 +6,7 @@ import type { Source } from './source.ts';
 
 export type ZipEntry = {
   readonly name: string;
-  /** Uncompressed. Reading fails if the entry turns out to be larger. */
+  /** Uncompressed size in bytes. Reading fails if the entry turns out to be larger. */
   readonly size: number;
   readonly chunks: () => AsyncGenerator<Buffer>;
 };

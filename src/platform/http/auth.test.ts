@@ -232,7 +232,7 @@ describe("the issuer's keys", () => {
     const remote = openAuthentication({ issuer: address, audience });
     const token = `Bearer ${await sign(claims, { iss: address })}`;
     answer = trouble;
-    // The token may be good: it is the service that can't tell.
+    // The token may be valid but cannot be verified, so the response is 503 and not 401.
     expect(await refusal(token, remote)).toMatchObject({
       type: 'unavailable',
       headers: { 'retry-after': '5' },

@@ -38,8 +38,8 @@ export const scopes = [
 export type Scope = (typeof scopes)[number];
 
 /**
- * Who calls: the client, the person or client that the token speaks for, and what it may do, in which areas, and
- * for which of the bank's clients (their CPF or CNPJ, in the claim `clients`).
+ * The authenticated caller: its OAuth client, the token's subject, and its scopes and areas. `clients` holds
+ * the CPFs or CNPJs of the bank customers that it may act for.
  */
 export type Principal = {
   readonly clientId: string;
@@ -47,30 +47,38 @@ export type Principal = {
   readonly scopes: ReadonlySet<string>;
   readonly areas: ReadonlySet<string>;
   readonly clients: ReadonlySet<string>;
-  /** Absent: not a person. Four-eyes rules check it with `requirePerson`. */
+  /**
+   * Whether the caller is a person or a system; if absent, it is not treated as a person. Four-eyes rules
+   * check it with `requirePerson`.
+   */
   readonly kind?: CallerKind;
   /** The subject's user names and e-mail addresses, in lower case. */
   readonly names?: readonly string[];
   /** Present if the scopes come from several roles, each with its own areas; see `forScope`. */
   readonly grants?: readonly Grant[];
-  /** Something that the token names was withdrawn, and is not in here any more (`withdrawals.ts`). */
+  /**
+   * True if a right in the token was withdrawn and has been removed from this principal (`withdrawals.ts`).
+   */
   readonly withdrawn?: boolean;
   /** The ids of the withdrawals that concern the caller. */
   readonly withdrawalIds?: readonly string[];
-  /** What the report routes see, if rights were withdrawn for reports only. */
+  /** The principal that report routes use, if rights were withdrawn for reports only. */
   readonly forReports?: Principal;
 };
 
 /**
- * Whom a caller's limits, turns and idempotency keys belong to: the client and, where its token speaks for a person, that
- * person alone. Of two people at one portal neither gets the other's answers, or uses up what the other may do. Neither
- * name can hold a line end (RFC 6749, appendix A.1).
+ * Returns the key that scopes a caller's rate limits, request queue and idempotency keys: the client id, plus
+ * the subject if the token is a user's. Two users of one portal thus share neither stored responses nor
+ * quotas. A newline is a safe separator, since neither id can contain one (RFC 6749, appendix A.1).
  */
 export const callerKey = ({ clientId, subject }: Pick<Principal, 'clientId' | 'subject'>): string =>
   subject === clientId ? clientId : `${clientId}\n${subject}`;
 
 export type Authenticate = {
-  /** `session`: the token is that of a portal session, so a person signed in for it. */
+  /**
+   * Authenticates an `Authorization` header. `session` means that the token comes from a portal session, so a
+   * person signed in.
+   */
   (authorization: string | undefined, options?: { session: boolean }): Promise<Principal>;
   /**
    * Whether this exact token was valid before and has not expired. It may have been revoked since; but nobody can forge
@@ -79,7 +87,7 @@ export type Authenticate = {
   wasGood?: (authorization: string | undefined) => boolean;
 };
 
-/** What a request by cookie would have said as `Authorization`; undefined: nobody is signed in. */
+/** Returns the `Authorization` value for a request's session cookie, or undefined if nobody is signed in. */
 export type SessionAuthorization = (request: FastifyRequest) => Promise<string | undefined>;
 
 const challenge = (error: string): Record<string, string> => ({
@@ -91,7 +99,7 @@ const refused = (reason: string): Problem =>
     headers: challenge('invalid_token'),
   });
 
-/** The principal that some rights make. */
+/** Builds a principal from a token's rights. */
 export const principalFrom = ({ clientId, subject, kind, names, grants, ...rights }: Rights): Principal => ({
   clientId,
   subject,
@@ -108,8 +116,8 @@ export const principalFrom = ({ clientId, subject, kind, names, grants, ...right
 const maxVerified = 1_000;
 
 /**
- * Tokens whose signature was checked a short time ago: a client sends the same one with every request, and checking
- * it took a tenth of the API's time. Never past its expiry.
+ * Cache of recently verified tokens. A client sends the same token with every request, and verifying it took
+ * a tenth of the API's time. No entry is used after the token expires.
  */
 const verifiedTokens = () => {
   const kept = new Map<string, { principal: Principal; until: number; expires: number }>();
@@ -234,7 +242,7 @@ export const requirePerson = ({ kind }: Pick<Principal, 'kind'>, action: string)
 export const isLimitedToCustomers = ({ clients }: Pick<Principal, 'clients'>): boolean =>
   clients.size > 0 && !clients.has('*');
 
-/** The scopes whose routes narrow their answers to the token's customers, or read nothing that is stored. */
+/** Scopes whose routes filter responses by the token's customers, or read no stored data. */
 const customerScopes = /^(reports|mandates|consorcios|quorum):/;
 
 /** Whether a scope would show other customers' data to a token that is limited to some. Orders need an area. */
@@ -244,9 +252,9 @@ const exceedsCustomers = (principal: Principal, scope: Scope): boolean =>
   (principal.areas.size > 0 || !scope.startsWith('orders:'));
 
 /**
- * The principal as it may use one scope: only in the areas of the roles that give that scope, and with only those other
- * scopes that it has in all of these areas. Otherwise a role that reads everywhere and one that writes in one area
- * would add up to writing everywhere.
+ * Narrows a principal for use with one scope: to the areas of the roles that grant that scope, and to the
+ * other scopes that it has in all of those areas. Otherwise a role that reads everywhere and a role that
+ * writes in one area would combine to write everywhere.
  */
 export const forScope = (principal: Principal, scope: Scope): Principal => {
   if (exceedsCustomers(principal, scope)) return { ...principal, scopes: new Set(), areas: new Set() };
@@ -278,7 +286,7 @@ export const forScope = (principal: Principal, scope: Scope): Principal => {
   };
 };
 
-/** `admin` has every scope. */
+/** Whether the principal has a scope. `admin` implies every scope. */
 export const hasScope = ({ scopes }: Principal, scope: Scope): boolean =>
   scopes.has(scope) || scopes.has('admin');
 
@@ -295,7 +303,10 @@ export const requireScope = (principal: Principal, scope: Scope): void => {
   });
 };
 
-/** For `catch`: null where a token or session is over. That the issuer's keys can't be had says nothing about it. */
+/**
+ * A `catch` handler that returns null if the token or session is no longer valid. Other errors, such as
+ * unavailable issuer keys, are rethrown.
+ */
 export const nullIfSignedOut = (error: unknown): null => {
   if (error instanceof Problem && error.type === 'unauthenticated') return null;
   throw error;
@@ -307,7 +318,7 @@ export const mayUseArea = ({ areas }: Pick<Principal, 'areas'>, areaId: string):
 
 export const isForEveryArea = ({ areas }: Pick<Principal, 'areas'>): boolean => areas.has('*');
 
-/** Guards what belongs to no single area. @throws Problem `forbidden` */
+/** Requires access to all areas, for resources that belong to no single area. @throws Problem `forbidden` */
 export const requireEveryArea = (principal: Pick<Principal, 'areas'>, what: string): void => {
   if (!isForEveryArea(principal))
     throw new Problem('forbidden', `${what} covers all areas, so it requires a token for all areas (*).`);

@@ -24,7 +24,7 @@ it('lets the requests of one client go one after the other, and each client at o
   first?.end('finish');
   await new Promise(setImmediate);
   expect(order).toEqual(['a1', 'b1', 'a2']);
-  // The client has gone.
+  // The client disconnects.
   second?.end('close');
   await new Promise(setImmediate);
   expect(order).toEqual(['a1', 'b1', 'a2', 'a3']);

@@ -5,15 +5,15 @@ import { timeInBrazil } from '../../shared/brazil-time.ts';
 const style =
   ':root{color-scheme:light dark}body{font:16px/1.5 sans-serif;max-width:42rem;margin:3rem auto;padding:0 1rem}dd{margin:0 0 1rem;overflow-wrap:anywhere}';
 
-/** Nothing of the page comes from outside, and nothing of it may run. */
+/** Content Security Policy: no external resources and no scripts. */
 const policy = `default-src 'none'; style-src 'sha256-${hash('sha256', style, 'base64')}'`;
 
 export const inBrasilia = (instant: string): string =>
   `${timeInBrazil.format(new Date(instant))} (horário de Brasília)`;
 
 /**
- * Answers a browser that wants a document confirmed with a page of its own. The facts are ours, and shown as they are:
- * nothing that others wrote may be among them.
+ * Sends an HTML page that confirms a document's authenticity. `facts` are not escaped, so they must never
+ * contain untrusted text.
  */
 export const sendConfirmation = (
   reply: FastifyReply,

@@ -74,7 +74,7 @@ describe('error responses', () => {
       expect([answer.status, answer.body.type]).toEqual([status, type && `/problems/${type}`]);
     });
 
-    /** Bytes as they are, and all that comes back until the server ends the connection. */
+    /** Sends raw bytes and returns everything received until the server closes the connection. */
     const send = (bytes: string): Promise<string> =>
       new Promise((resolve, reject) => {
         const socket = connect(Number(new URL(url()).port), '127.0.0.1', () => socket.write(bytes));

@@ -6,7 +6,7 @@ import { isDatabaseUnavailable } from '../postgres/connection.ts';
 import { Problem, problemBody } from './problem.ts';
 import { readBySchema } from './violations.ts';
 
-/** What Fastify itself finds wrong with a request before a route's own checks. */
+/** Problems for the errors that Fastify raises before a route's own validation, by error code. */
 const byFastifyCode: Readonly<Record<string, Problem>> = {
   FST_ERR_CTP_BODY_TOO_LARGE: new Problem(
     'body-too-large',
@@ -19,7 +19,10 @@ const byFastifyCode: Readonly<Record<string, Problem>> = {
   ),
 };
 
-/** Checks what a route's zod schema is of: a body, a query, parameters. All that is wrong is told at once. */
+/**
+ * Fastify validator compiler for zod schemas of bodies, queries and parameters. It reports all violations at
+ * once.
+ */
 export const checkBySchema = ({ schema }: { schema: unknown }) => {
   if (!(schema instanceof z.ZodType)) throw new TypeError('every route must have a zod schema');
   return (data: unknown): { value: unknown } | { error: Problem } => {
@@ -31,10 +34,10 @@ export const checkBySchema = ({ schema }: { schema: unknown }) => {
   };
 };
 
-/** For a route whose schema documents the body, and whose own code checks it. */
+/** A no-op validator, for routes whose schema only documents the body and whose handler validates it. */
 export const checkedByRoute = () => (value: unknown) => ({ value });
 
-/** By the codes of Node's parser; what else it says is of bytes that are no HTTP. */
+/** Problems by Node's HTTP parser error code. Any other code means that the bytes are not valid HTTP. */
 const connectionProblems: Record<string, Problem> = {
   ERR_HTTP_REQUEST_TIMEOUT: new Problem('request-timeout', 'The complete request must arrive within 30 s.'),
   HPE_HEADER_OVERFLOW: new Problem('headers-too-large', 'The request headers exceed 16 KiB.'),
@@ -44,9 +47,9 @@ const noRequest = new Problem(
   'The request is not valid HTTP, or has conflicting body length headers.',
 );
 
-/** Answers bytes that are no request: no route and no hook sees them. */
+/** Handles connection-level errors, such as invalid HTTP, which reach no route or hook. */
 export const refuseConnection = (error: Error & { code?: string }, socket: Socket): void => {
-  // As Node does it: an answer that has begun can't be followed by another.
+  // As in Node's default handler, write nothing if a response has already started.
   const { _httpMessage: answer } = socket as Socket & { _httpMessage?: ServerResponse };
   if (socket.writable && !answer?.headersSent) {
     const problem = problemBody(connectionProblems[error.code ?? ''] ?? noRequest);

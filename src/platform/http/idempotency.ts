@@ -4,7 +4,7 @@ import { type Db, prepared } from '../postgres/pool.ts';
 import { callerKey, type Principal } from './auth.ts';
 import { Problem } from './problem.ts';
 
-/** A key, whose it is, and the hash of the body that it came with. */
+/** An idempotency key with its owner and the hash of the request body. */
 export type IdempotencyKey = { owner: string; key: string; bodyHash: string };
 
 /** The response to a POST, which is returned again if the request is repeated. */
@@ -12,7 +12,10 @@ export type StoredResponse = { status: number; location: string; body: string };
 
 export const idempotencyHours = 24;
 
-/** Printable characters without spaces: what any client library sends, and nothing that breaks a log. */
+/**
+ * Reads the Idempotency-Key header. It must be printable ASCII without spaces, which any client library can
+ * send and is safe to log.
+ */
 export const idempotencyHeader = (headers: IncomingHttpHeaders): string | undefined => {
   const header = headers['idempotency-key'];
   if (header === undefined) return undefined;
@@ -25,8 +28,9 @@ export const idempotencyHeader = (headers: IncomingHttpHeaders): string | undefi
 };
 
 /**
- * The key of a body, or undefined where the request has none. White space outside strings does not count; what is
- * asked for does: a key that answered an order answers no request for a report, which needs another scope.
+ * Builds a request's idempotency key, or returns undefined if it sent none. The hash ignores whitespace
+ * outside strings. It includes `use`, so that an order's response is never replayed for a report request,
+ * which needs another scope.
  */
 export const keyOfBody = (
   principal: Pick<Principal, 'clientId' | 'subject'>,
@@ -102,7 +106,7 @@ export const storeResponse = async (
   if (rowCount !== 1) throw requestInProgress();
 };
 
-/** For who finds the key taken, or its lock held. */
+/** The 409 for a request whose idempotency key is in use. */
 export const requestInProgress = (): Problem =>
   new Problem('request-in-progress', 'A request with this Idempotency-Key is still running.', {
     headers: { 'retry-after': '1' },
@@ -175,7 +179,7 @@ export const previousResponse = async (
   { owner, key, bodyHash }: IdempotencyKey,
   now: Date,
 ): Promise<StoredResponse | null> => {
-  // Outside a transaction the advisory lock is given back at once: only the answer is of interest.
+  // Outside a transaction the advisory lock is released at once. Only the stored response matters here.
   const found = await claimIdempotencyKey(db, owner, key, now);
   if (found.state !== 'answered') return null;
   if (found.bodyHash !== bodyHash)

@@ -9,7 +9,7 @@ afterAll(() => desk.close());
 
 type Told = { event: string; id: string; data: Record<string, unknown> };
 
-/** Reads a stream until the events are as asked, and hangs up. */
+/** Reads the event stream until `enough` returns true, then disconnects. */
 const listen = async (
   query: string,
   enough: (events: Told[]) => boolean,

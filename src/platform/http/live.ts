@@ -19,13 +19,16 @@ export type LiveEvent = { readonly event: string; readonly data: object };
 /** A kind of change that pages can subscribe to. An event may be sent twice. */
 export type LiveTopic = {
   readonly scope: Scope;
-  /** What changed since, as it is now, as far as the person may see it; `'many'`: more than is worth telling one by one. */
+  /**
+   * Returns the current state of the items that changed since the snapshot and that the principal may see, or
+   * `'many'` if there are too many to send individually.
+   */
   readonly changes: (db: Db, principal: Principal, since: DatabaseSnapshot) => Promise<LiveEvent[] | 'many'>;
 };
 
 /**
- * SQL that is true for a row, by its `xmin`, that was written since the snapshot. `xmin` has the lower half of a
- * transaction's id alone: what seems to be more than half a round ahead is behind.
+ * Returns a SQL condition for whether a row was written since the snapshot. `xmin` holds only the low 32 bits
+ * of a transaction id, so a value more than 2^31 ahead is treated as being in the past.
  */
 export const writtenSinceSql = (xmin: string, snapshot: string): string =>
   `(SELECT ahead < 2147483648
@@ -42,7 +45,7 @@ const readMoment = async (db: Db): Promise<DatabaseSnapshot> => {
   return rows[0];
 };
 
-/** The moment of a `Last-Event-ID`; null where it is none of this database's history. */
+/** Parses a `Last-Event-ID` into a snapshot. Returns null if it is invalid or from another epoch. */
 const momentOf = async (
   db: Db,
   id: string,
@@ -58,9 +61,9 @@ const momentOf = async (
 };
 
 const everyMs = 1_000;
-/** Proxies end connections that are silent for a minute. */
+/** Heartbeat interval. Proxies close connections that are idle for a minute. */
 const beatMs = 15_000;
-/** Of one person: six for each browser, as HTTP/1.1 has them. */
+/** Max open streams per caller. A browser opens up to six over HTTP/1.1. */
 const maxOpen = 12;
 
 const written = ({ event, data }: LiveEvent): string => `event: ${event}\ndata: ${JSON.stringify(data)}\n`;
@@ -68,30 +71,30 @@ const written = ({ event, data }: LiveEvent): string => `event: ${event}\ndata: 
 type Watch = {
   readonly db: Pool;
   readonly topics: readonly LiveTopic[];
-  /** Who asks, as of now; null: their token or session is over. */
+  /** Re-authenticates the caller. Returns null if the token or session is no longer valid. */
   readonly principal: () => Promise<Principal | null>;
   readonly lastEventId: string | undefined;
   readonly signal: AbortSignal;
 };
 
-/** The text of an event stream (HTML standard, 9.2) until `signal`, or until the session is over. */
+/** Yields the text of an event stream (HTML standard, 9.2) until `signal` aborts or the session ends. */
 async function* streamOf({ db, topics, principal, lastEventId, signal }: Watch): AsyncGenerator<string> {
   const now = await readMoment(db);
   const resumed = lastEventId === undefined ? now : await momentOf(db, lastEventId, now);
-  // An id without an event is kept by the browser as well: from here on it can resume.
+  // Browsers also remember an id sent without an event, so the stream can be resumed from here.
   yield `retry: 2000\nid: ${idOf(resumed ?? now)}\n\n`;
   if (!resumed) yield `${written({ event: 'reload', data: {} })}\n`;
   let since = resumed ?? now;
   let beat = performance.now();
   while (!signal.aborted) {
-    // For every round, so that a withdrawal applies as soon as it does to requests.
+    // Re-authenticate on every poll, so that a withdrawal takes effect as quickly as for requests.
     const who = await principal();
     if (!who) return;
     if (performance.now() - beat > beatMs) {
       beat = performance.now();
       yield `id: ${idOf(since)}\n\n`;
     }
-    // Before the changes are read: what comes between the two is told twice, and nothing is left out.
+    // Take the snapshot before reading changes: a change in between is sent twice, but none is missed.
     const next = await readMoment(db);
     const from = since;
     const found = await Promise.all(
@@ -109,7 +112,7 @@ async function* streamOf({ db, topics, principal, lastEventId, signal }: Watch):
   }
 }
 
-/** `GET /v1/events`: what changes while somebody looks at a page, as server-sent events. */
+/** `GET /v1/events`: streams live changes to open pages as server-sent events. */
 export const liveRoutes =
   ({
     db,
@@ -122,7 +125,7 @@ export const liveRoutes =
   }): Routes =>
   (app) => {
     const closing = new AbortController();
-    // A stream never ends by itself, and the server waits for the answers that it has begun.
+    // Abort streams on shutdown, since they never end by themselves and the server waits for open responses.
     app.addHook('preClose', async () => closing.abort());
     const open = new Map<string, number>();
     const known = Object.keys(topics);
@@ -187,7 +190,7 @@ export const liveRoutes =
           if (left > 0) open.set(key, left);
           else open.delete(key);
         });
-        // Kept after the stream, the connection would hold up the end of the server for a minute.
+        // Close the connection after the stream. Keep-alive would delay server shutdown by a minute.
         const headers = { 'cache-control': 'no-store', 'x-accel-buffering': 'no', connection: 'close' };
         return reply
           .type('text/event-stream')

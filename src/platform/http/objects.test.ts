@@ -49,7 +49,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** As it is written: `fetch` would normalise dots away before they are sent. */
+/** Requests the path verbatim. `fetch` would normalise dot segments before sending it. */
 const rawStatus = (path: string): Promise<{ status: number; body: string }> =>
   new Promise((resolve, reject) => {
     const { hostname, port } = new URL(url);

@@ -27,9 +27,9 @@ const contentTypeOf = (key: string): string =>
 export type ByteRange = { start: number; end: number };
 
 /**
- * The part of `size` bytes that a `Range` header asks for, as `[start, end)`; null: all of it. What is not one range
- * of bytes is ignored, as RFC 9110 (section 14.2) allows: the whole is then the answer.
- * @throws Problem `range-not-satisfiable` where it begins after the end
+ * Parses a `Range` header into `[start, end)`, or null for the whole object. Anything but a single byte range
+ * is ignored, as RFC 9110 (section 14.2) allows.
+ * @throws Problem `range-not-satisfiable` if the range starts beyond the end
  */
 export const requestedRange = (header: string | undefined, size: number): ByteRange | null => {
   const [, first = '', last = ''] = /^bytes=(\d{0,15})-(\d{0,15})$/.exec(header ?? '') ?? [];
@@ -54,7 +54,7 @@ const checkLink = (signed: SignedPath): Exclude<SignedPath, string> => {
   return signed;
 };
 
-/** A range of an object that was replaced since is of no use; our objects never are, so their key stands for them. */
+/** Objects are never replaced, so the ETag can be derived from the key alone. */
 const etagOf = (key: string): string => `"${hash('sha256', key).slice(0, 32)}"`;
 
 const rangeOf = (headers: IncomingHttpHeaders, etag: string, size: number): ByteRange | null => {
@@ -65,9 +65,8 @@ const rangeOf = (headers: IncomingHttpHeaders, etag: string, size: number): Byte
 const bytes = { '*/*': { schema: z.string().meta({ format: 'binary' }) } };
 
 /**
- * The route behind the signed links of a directory store; S3 serves its own. The signature is the whole authority:
- * it names one object until one instant, or until a withdrawal from its holder.
- * What was not signed names nothing, whatever its path.
+ * Serves the signed links of a directory store; S3 serves its own. The signature is the only authorisation:
+ * it grants one object until it expires or its holder's rights are withdrawn. Unsigned paths are rejected.
  */
 export const objectRoutes =
   ({
@@ -124,7 +123,7 @@ export const objectRoutes =
         });
         void reply.code(range ? 206 : 200);
         if (request.method === 'HEAD') return reply.send(undefined as never);
-        // The schema describes what arrives, not the stream that it is sent from.
+        // The cast is needed because the schema describes the response bytes, not the stream.
         return reply.send((await found(range ?? undefined)).stream() as never);
       },
     });

@@ -8,11 +8,11 @@ import { type ProblemType, problemTypes } from './problem.ts';
 
 declare module 'fastify' {
   interface FastifySchema {
-    /** Problems that the route has beside those of every route with its access and its input. */
+    /** Problem types specific to this route, in addition to those implied by its access and input. */
     problems?: readonly ProblemType[];
-    /** It takes an `Idempotency-Key`, and says where the new thing is (`Location`). */
+    /** True if the route accepts an `Idempotency-Key` and returns the new resource's `Location`. */
     creates?: boolean;
-    /** Headers of its successful answers that other routes don't have, with what they say. */
+    /** Route-specific headers of successful responses, with their descriptions. */
     answerHeaders?: Readonly<Record<string, string>>;
   }
 }
@@ -89,7 +89,10 @@ type Described = {
   schema: { params?: unknown; querystring?: unknown; creates?: boolean; problems?: readonly ProblemType[] };
 };
 
-/** Every problem that a route can answer with. Those of requests that reach no route are in the description of the API. */
+/**
+ * Lists every problem type that a route can return. Errors raised before routing are covered in the API's
+ * description.
+ */
 const problemsOf = ({ method, isPublic, schema }: Described): ProblemType[] => [
   ...(['rate-limited', 'unsupported-media-type', 'headers-too-large', 'internal', 'unavailable'] as const),
   ...(isPublic ? [] : (['unauthenticated', 'forbidden'] as const)),
@@ -118,7 +121,7 @@ const problemAnswers = (problems: readonly ProblemType[], common: Headers) => {
   );
 };
 
-/** A route's schema with all that it can answer, also what each route has by being one. */
+/** Extends a route's schema with the common headers and problem responses. */
 const transform: typeof jsonSchemaTransform = (document) => {
   const { schema, url } = jsonSchemaTransform(document);
   if (!schema || schema.hide || !('route' in document)) return { schema, url };
@@ -164,8 +167,8 @@ type Document = {
 };
 
 /**
- * The document with its titled schemas in `components`, each once: generators make a type of a name of them. Titles
- * are unique; a second schema of one would take the name of the first.
+ * Moves titled schemas into `components`, so that code generators create named types. Titles must be unique,
+ * since a second schema with the same title would replace the first.
  */
 const withComponents = (document: { paths?: object; components?: object }): Document => {
   const schemas: Record<string, JsonSchema> = {};
@@ -187,7 +190,7 @@ const withComponents = (document: { paths?: object; components?: object }): Docu
     return { $ref: `#/components/schemas/${copy.title}` };
   };
   const paths = walk(document.paths) as Document['paths'];
-  // A route for GET and HEAD is one here and two operations there.
+  // A route for both GET and HEAD becomes two operations, which need distinct ids.
   for (const { head } of Object.values(paths)) if (head) head.operationId = `${head.operationId}Headers`;
   return { ...document, paths, components: { ...document.components, schemas } };
 };
@@ -253,12 +256,12 @@ const asContract = (document: Document): object => {
   };
 };
 
-/** The page that shows the document, as an application of its own: its library has four megabytes of code. */
+/** The API reference page, as a separate lazily loaded app, since its library is 4 MB of code. */
 const docsPage = openOnce(async () => {
   const page = Fastify();
   await page.register((await import('@scalar/fastify-api-reference')).default, {
     routePrefix: '/docs',
-    // Nothing on the page may send what it shows, or its reader, to another company.
+    // Disable every feature that would send the document or the reader to a third party.
     configuration: {
       url: '/openapi.json',
       telemetry: false,

@@ -1,8 +1,8 @@
 import type { Access } from './server.ts';
 
 /**
- * Makes the options of routes that stand under one tag in the API's documentation: who may call each, and its schema. `serialPerClient`:
- * the answer is large, so a client's requests go one after the other.
+ * Returns a builder of route options (access and schema) for routes under one OpenAPI tag. Set
+ * `serialPerClient` for large responses, so that each client's requests run one at a time.
  */
 export const operationsOf =
   (tag: string) =>

@@ -9,13 +9,13 @@ import { codeOf } from '../../shared/errors.ts';
 import { Problem } from './problem.ts';
 import type { Routes } from './server.ts';
 
-/** What the portal has to know before anyone has signed in. Nothing in it is secret: anyone may read it. */
+/** Settings that the portal needs before sign-in. They are public and must contain no secrets. */
 export type PortalSettings = {
-  /** Issuer at which people sign in (OpenID Connect). */
+  /** URL of the OpenID Connect issuer where users sign in. */
   readonly issuer: string;
   /** The portal's client at the issuer: a public one, without a secret. */
   readonly clientId: string;
-  /** Scopes that are asked for, separated by spaces; the issuer gives those that the person has. */
+  /** Space-separated scopes to request. The issuer grants those that the user has. */
   readonly scope: string;
   /** Age from which orders are archived: `6mo`, `1y`, `90d`. */
   readonly archiveOlderThan: string;
@@ -34,8 +34,8 @@ const types: Record<string, string> = {
 const builtFolder = fileURLToPath(new URL('../../../portal/dist', import.meta.url));
 
 /**
- * Every file of a folder, by its path with `/`. They are read once, and only what is in this map is ever served:
- * no address can lead out of the folder. An absent folder has no files.
+ * Reads all files of a folder into a map keyed by `/`-separated path. Only these files are ever served, which
+ * rules out path traversal. A missing folder gives an empty map.
  */
 const readFiles = async (folder: string): Promise<Map<string, PortalFile>> => {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch((error: unknown) => {
@@ -57,8 +57,8 @@ const readFiles = async (folder: string): Promise<Map<string, PortalFile>> => {
 };
 
 /**
- * What a page of the portal may do: run its own scripts, use its own styles, talk to its own address and to where
- * people sign in. No inline scripts, no frames around it, no text that becomes a script.
+ * Builds the portal's Content Security Policy: only its own scripts and styles, and connections to its own
+ * origin and `connect`. It forbids inline scripts, framing, and turning strings into scripts.
  */
 export const portalPolicy = (connect: readonly string[]): string =>
   [
@@ -78,9 +78,8 @@ export const portalPolicy = (connect: readonly string[]): string =>
 const gzipped = promisify(gzip);
 
 /**
- * The portal under `/portal/`: the files of its build and `settings.json`. A path that is no file is a page of the
- * portal and answers its index, which finds its way by the address. `connect`: origins beside the issuer's that
- * pages may talk to.
+ * Serves the portal's build and `settings.json` under `/portal/`. Other page paths get the index, for
+ * client-side routing. `connect` lists origins besides the issuer's that pages may call.
  */
 export const portalRoutes = async (
   settings: PortalSettings,
@@ -93,7 +92,8 @@ export const portalRoutes = async (
   const send = async (request: FastifyRequest, reply: FastifyReply, path: string, file: PortalFile) => {
     void reply.headers({
       'content-type': file.type,
-      // Names of assets change with their content; the index is asked for again each time.
+      // Asset names change with their content, so they are immutable. The index is revalidated on every
+      // request.
       'cache-control': path.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
       etag: file.etag,
       vary: 'accept-encoding',
@@ -124,7 +124,8 @@ export const portalRoutes = async (
           'unavailable',
           'The portal is not built. Run `npm ci` or `npm run build --workspace portal`, then restart.',
         );
-      // An asset of another version, or something that was never there; pages have no dot in their names.
+      // A missing file, such as an asset of another version, gets 404. Page paths have no dot in their last
+      // segment.
       if (path.startsWith('assets/') || path.slice(path.lastIndexOf('/') + 1).includes('.'))
         throw new Problem('not-found', 'No such file.');
       return send(request, reply, 'index.html', index);

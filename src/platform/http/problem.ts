@@ -1,4 +1,4 @@
-/** One thing wrong with a request: where in the body (JSON pointer), and what was expected and found. */
+/** One validation error: a JSON pointer into the body, and a message with what was expected and found. */
 export type FieldViolation = { pointer: string; message: string };
 
 /**
@@ -47,7 +47,7 @@ export type ProblemBody = {
   [member: string]: unknown;
 };
 
-/** An error that a client is told of. Everything else becomes `internal`, without its message. */
+/** An error whose message is sent to the client. Any other error becomes `internal`, without its message. */
 export class Problem extends Error {
   readonly type: ProblemType;
   readonly violations: FieldViolation[] | undefined;
@@ -77,7 +77,9 @@ export class Problem extends Error {
   }
 }
 
-/** The cursor that a page was asked for with. @throws Problem `invalid-cursor` where no page before can have given it */
+/**
+ * Validates a pagination cursor. @throws Problem `invalid-cursor` if no previous page could have returned it
+ */
 export const checkedCursor = (
   cursor: string | undefined,
   isOurs: (cursor: string) => boolean,
@@ -87,8 +89,8 @@ export const checkedCursor = (
 };
 
 /**
- * The most violations in one response. A body can break a rule ten thousand times, and the response would be many times
- * its size.
+ * Max violations in one response. A body can break a rule ten thousand times, which would make the response
+ * many times its size.
  */
 export const maxViolations = 100;
 

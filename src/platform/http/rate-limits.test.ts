@@ -9,7 +9,10 @@ import { type HttpDeps, openHttp } from './server.ts';
 
 let checked = 0;
 
-/** Tokens of this file: the client's name, then its scopes; all others are refused. */
+/**
+ * Fake authentication: a token is the client's name followed by its scopes. `forged` and missing tokens are
+ * rejected.
+ */
 const authenticate: Authenticate = async (authorization) => {
   checked++;
   const [clientId, ...scopes] = authorization?.replace(/^Bearer /, '').split(' ') ?? [];
@@ -177,7 +180,7 @@ describe('behind a proxy', () => {
     const ask = await open({ trustedProxies: ['10.0.0.0/8'], limits: { refused: 1 } });
     expect((await ask(things, from('198.51.100.1'))).statusCode).toBe(401);
     expect((await ask(things, from('198.51.100.1'))).statusCode).toBe(429);
-    // What a caller writes into the header itself stands before what the proxy adds.
+    // Addresses that the caller forges come before those that the proxy appends.
     expect((await ask(things, from('203.0.113.9, 198.51.100.1, 10.2.3.4'))).statusCode).toBe(429);
     expect((await ask(things, from('198.51.100.2'))).statusCode).toBe(401);
   });

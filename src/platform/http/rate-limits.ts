@@ -9,9 +9,9 @@ export const rateWindowMs = 60_000;
 type Counter = ReturnType<FastifyInstance['createRateLimit']>;
 
 export type Limit = {
-  /** Counts a request and tells what is left in the standard headers. @throws Problem `rate-limited` */
+  /** Counts a request and sets the RateLimit headers. @throws Problem `rate-limited` */
   readonly count: (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
-  /** Counts nothing. @throws Problem `rate-limited` where nothing is left */
+  /** Checks the limit without counting the request. @throws Problem `rate-limited` if it is exceeded */
   readonly check: (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
 };
 
@@ -38,13 +38,13 @@ const limitOf = (counter: Counter, whose: string): Limit => {
   };
 };
 
-/** Requests a minute that are let through. */
+/** Max requests per minute. */
 export type RateLimits = {
-  /** Of one client, or of one person for whom its tokens speak, with a good token. */
+  /** Authenticated requests per client, or per user of a client. */
   readonly client: number;
-  /** From one address to public routes. */
+  /** Requests to public routes per IP address. */
   readonly address: number;
-  /** From one address with tokens that are refused. */
+  /** Requests with rejected tokens per IP address. */
   readonly refused: number;
 };
 
@@ -56,7 +56,7 @@ export const openLimits = (
   { createRateLimit }: Pick<FastifyInstance, 'createRateLimit'>,
   limits: RateLimits,
 ): { [Name in keyof RateLimits]: Limit } => {
-  // Of IPv6 the network of 64 bits: who has one address has all of them.
+  // IPv6 addresses are grouped by /64 network, since one user typically controls all of it.
   const address = ({ ip }: FastifyRequest): string => rateLimit.normalizeIP(ip);
   return {
     client: limitOf(
@@ -77,7 +77,7 @@ export const openLimits = (
   };
 };
 
-/** More requests of one client than this don't wait: what they hold in memory would have no limit. */
+/** Max queued requests per client, to bound the memory that they hold. */
 const maxWaiting = 100;
 
 /**
@@ -100,7 +100,7 @@ export const openClientSerializer = (): ((request: FastifyRequest, reply: Fastif
     line.waiting += 1;
     const before = line.last;
     const answered = new Promise<void>((resolve) => {
-      // A client that has gone already says so no more.
+      // If the client has already disconnected, no `close` event will follow.
       if (raw.closed) resolve();
       raw.once('finish', resolve);
       raw.once('close', resolve);
@@ -110,7 +110,7 @@ export const openClientSerializer = (): ((request: FastifyRequest, reply: Fastif
       if (line.waiting === 0) clients.delete(client);
     });
     await before;
-    // Nobody reads this answer, and what it would have cost is left to those who wait.
+    // Skip the work for a disconnected client, so that queued requests run sooner.
     if (raw.closed)
       throw new Problem('rate-limited', 'The client disconnected while its request was queued.');
   };

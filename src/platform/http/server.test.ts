@@ -119,7 +119,8 @@ describe('the HTTP server', () => {
       body: Buffer.alloc(15 * 1_048_576),
     });
     expect(answer.json()).toEqual({ bytes: 15 * 1_048_576 });
-    // In KB. A few times the body; as a list of values it was half a gigabyte.
+    // maxRSS is in KB. The limit is a few times the body; traversing it as a list of values took half a
+    // gigabyte.
     expect(process.resourceUsage().maxRSS - before).toBeLessThan(150_000);
     await bytes.close();
   });

@@ -31,13 +31,16 @@ export type Access = 'public' | 'probe' | 'loopback' | 'token' | Scope;
 declare module 'fastify' {
   interface FastifyContextConfig {
     access?: Access;
-    /** The answer is large: a client's requests to the route go one after the other. */
+    /** Handle each client's requests to this route one at a time, because the response is large. */
     serialPerClient?: boolean;
   }
   interface FastifyRequest {
     /** Set before the handler of every route that needs a scope. */
     principal: Principal | undefined;
-    /** The order that a request is about, for its log line; from the path where that names it. */
+    /**
+     * Key of the order that the request concerns, for the access log. If unset, the path's `orderKey` is
+     * logged.
+     */
     orderKey: string | undefined;
   }
 }
@@ -54,7 +57,10 @@ export type HttpDeps = GuardDeps &
 /** A client's requests with larger bodies are handled one at a time. */
 const ordinaryBody = 16_384;
 
-/** A request id is taken over only in a harmless form: it ends up in logs and in partners' headers. */
+/**
+ * Accepts a client's request id only if it has safe characters, since it ends up in logs and in headers sent
+ * to partners.
+ */
 const requestIdOf = (header: string | string[] | undefined): string =>
   typeof header === 'string' && /^[\w.-]{8,128}$/.test(header) ? header : newId('req', new Date());
 
@@ -66,16 +72,17 @@ const createApp = ({ log, trustedProxies, bodyLimit = 1_048_576 }: HttpDeps) =>
     bodyLimit,
     genReqId: (request) => requestIdOf(request.headers['x-request-id']),
     routerOptions: { maxParamLength: 128 },
-    // A caller that opens a connection and sends nothing must not hold it for ever.
+    // Time out idle callers, so that they cannot hold a connection forever.
     connectionTimeout: 60_000,
     requestTimeout: 30_000,
     // Longer than the load balancer's 120 s: if it reuses a connection that is just being closed, the client gets 502.
     keepAliveTimeout: 130_000,
     forceCloseConnections: 'idle',
     clientErrorHandler: refuseConnection,
-    // Without a host is no HTTP/1.1 (RFC 9112, section 3.2); Node's own refusal says nothing.
+    // `refuseUnsupported` rejects a missing Host header (RFC 9112, section 3.2) instead, since Node's own
+    // response gives no reason.
     http: { requireHostHeader: false },
-    // Addresses that can't be routed: no hook and no error handler sees these.
+    // Handles URLs that cannot be routed, which reach no hook or error handler.
     frameworkErrors: (error, request, reply: FastifyReply) => {
       const problem = new Problem('not-found', `The URL is not valid (${error.code}).`);
       void sendProblem(reply.header('x-request-id', request.id), problem, request.id);
@@ -89,7 +96,7 @@ export const principalOf = (request: FastifyRequest): Principal => {
   return request.principal;
 };
 
-/** Aborted when the connection ends: nobody waits for the answer any more. */
+/** Returns a signal that aborts when the response closes, such as on a client disconnect. */
 export const whileConnected = ({ raw }: Pick<FastifyReply, 'raw'>): AbortSignal => {
   const gone = new AbortController();
   if (raw.closed) gone.abort();
@@ -105,7 +112,8 @@ export const whileConnected = ({ raw }: Pick<FastifyReply, 'raw'>): AbortSignal 
 export const openHttp = async (deps: HttpDeps): Promise<App> => {
   const app = createApp(deps);
   app.removeAllContentTypeParsers();
-  // Read only when it is the client's turn. What a route's own parser gives is not ours to read.
+  // JSON bodies are parsed later, once the request leaves its client's queue. This set tells them apart from
+  // buffers of routes with their own parser.
   const unread = new WeakSet<object>();
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, async (_: unknown, body: Buffer) => {
     unread.add(body);
@@ -120,11 +128,11 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
       await takeTurn(request, reply);
     if (isUnread) request.body = await yieldAfter(() => readJsonBody(body));
   });
-  // Answers are built by our own code from our own types; validating each again would cost more than it finds.
+  // Responses are not validated: our own typed code builds them, so the check would not be worth its cost.
   app.setSerializerCompiler(() => (data) => JSON.stringify(data));
 
   traceRequests(app);
-  // Before anything that refuses: a refusal carries these headers too.
+  // Registered before any hook that rejects requests, so that error responses get the security headers too.
   await app.register(helmet, { contentSecurityPolicy: false });
   await guardRoutes(app, deps);
   refuseUnsupported(app);
@@ -140,8 +148,8 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
 };
 
 /**
- * Browsers open connections ahead of their use. Node does not count one that has sent nothing as idle: the server's end
- * would wait a minute for it.
+ * Destroys connections that never sent a request when the server closes. Browsers open them speculatively,
+ * and Node does not count them as idle, so shutdown would wait a minute.
  */
 const endUnusedConnections = (app: App): void => {
   const unused = new Set<Socket>();
@@ -170,8 +178,9 @@ const refuseUnsupported = (app: App): void => {
 };
 
 /**
- * To be called before `close`, which cuts the connections that clients keep: who uses one in that moment gets a reset and
- * can't know whether the request was taken. For `ms`, or until none is left, each answer is the last of its connection.
+ * Drains keep-alive connections: every response closes its connection, and this waits up to `ms` for none to
+ * be left. Call it before `close`, which resets them, so that a client is not left unsure whether its request
+ * was processed.
  */
 export const endConnections = async ({ server }: Pick<App, 'server'>, ms = 2_000): Promise<void> => {
   server.prependListener('request', (_request, response) => {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { isStorableText } from '../../shared/storable-text.ts';
 
-/** A text that PostgreSQL can keep, or look for. */
+/** Schema for a string that PostgreSQL can store and search for. */
 export const storableText = (longest: number) =>
   z.string().max(longest).refine(isStorableText, 'expected text without U+0000 or lone surrogates');

@@ -15,7 +15,7 @@ const violationsOf = (issue: z.core.$ZodIssue): FieldViolation[] =>
 export const defaultMessages = (issue: z.core.$ZodRawIssue): string =>
   `expected ${expectedBy(issue)}${issue.input === undefined ? ', found nothing' : ''}`;
 
-/** Reads a value by its schema, or tells at once all that is wrong with it. */
+/** Parses a value with a schema, and returns either the data or all violations. */
 export const readBySchema = <Schema extends z.ZodType>(
   schema: Schema,
   value: unknown,

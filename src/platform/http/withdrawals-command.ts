@@ -64,7 +64,10 @@ const unknownCallerWarning = ({ clientId, subject }: Request): string => {
   return `lastro: WARNING: Lastro has no record of ${who}, so this may withdraw nothing. The withdrawal is stored and applies to any token with exactly this ${subject === undefined ? 'client id' : 'subject id, user name or e-mail address'}. Check the spelling.\n`;
 };
 
-/** A right that no token can name would be withdrawn from nobody, while the operator believes it gone. */
+/**
+ * Validates the right to withdraw. An invalid one would match no token, while the operator believes that it
+ * was withdrawn.
+ */
 const rightOf = ({ scope, area, document, reportsOnly }: Request): Right | null => {
   const given: [Right['type'], string | undefined][] = [
     ['scope', scope],

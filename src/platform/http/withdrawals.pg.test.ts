@@ -10,7 +10,7 @@ import { type Withdrawal, watchWithdrawals } from './withdrawals.ts';
 
 let desk: Desk;
 const opened = new AsyncDisposableStack();
-/** Two APIs with nothing in common but the database. */
+/** URLs of two API servers that share only the database. */
 let apis: string[];
 
 beforeAll(async () => {
@@ -52,14 +52,14 @@ const ask = async (api: string, [method, path, body]: (typeof requests)[number],
   return { status: response.status, text: await response.text() };
 };
 
-/** The APIs look for withdrawals each second: only then is it worth to ask for all. */
+/** Waits until both APIs respond to a request with `status`. They poll for withdrawals once a second. */
 const answered = (status: number, request: (typeof requests)[number], token: string) =>
   eventually(`answers with ${status}`, async () => {
     const answers = await Promise.all(apis.map((api) => ask(api, request, token)));
     return answers.every((answer) => answer.status === status) || undefined;
   });
 
-/** What each API answers to each request. */
+/** Returns the status of every request on every API. */
 const statuses = async (token: string): Promise<number[]> =>
   Promise.all(
     apis.flatMap((api) => requests.map(async (request) => (await ask(api, request, token)).status)),

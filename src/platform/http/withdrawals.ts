@@ -9,12 +9,12 @@ import { type Db, transaction } from '../postgres/pool.ts';
 import { recordAudit } from '../security/audit.ts';
 import type { Authenticate, Principal } from './auth.ts';
 
-/** One right of a token. `document`: the CPF or CNPJ of a client of the bank, from the claim `clients`. */
+/** One right of a token. A `document` is the CPF or CNPJ of a bank customer, from the `clients` claim. */
 export type Right = { readonly type: 'scope' | 'area' | 'document'; readonly value: string };
 
 /**
- * What the bank took away from a client of the API before its tokens expire: of one of its subjects, or of all (null);
- * one right, or every one (null).
+ * A revocation of an API client's rights before its tokens expire. A null `subject` means all of the client's
+ * subjects, and a null `right` means all rights.
  */
 export type Withdrawal = {
   readonly id: string;
@@ -33,7 +33,7 @@ export type Withdrawal = {
 
 type Deps = { readonly db: Pool; readonly clock: () => Date };
 
-/** Takes rights away. Every process knows within seconds, see `watchWithdrawals`. */
+/** Stores a withdrawal. Every process applies it within seconds; see `watchWithdrawals`. */
 export const withdrawRight = (
   { db, clock }: Deps,
   operator: string,
@@ -54,7 +54,7 @@ export const withdrawRight = (
       by: operator,
       action: 'access.withdraw',
       resource: id,
-      // The document names a person: it is in the row, not in the trail.
+      // The document is personal data, so it is stored in the row but not in the audit trail.
       detail: {
         clientId,
         subject: subject && maskText(subject),
@@ -66,7 +66,7 @@ export const withdrawRight = (
     return { id, clientId, subject, right, reason, by: operator, at, reportsOnly };
   });
 
-/** Gives back what was withdrawn. false: there is no such withdrawal in force. */
+/** Lifts a withdrawal. Returns false if there is no active withdrawal with this id. */
 export const restoreRight = ({ db, clock }: Deps, operator: string, id: string): Promise<boolean> =>
   transaction(db, async (tx) => {
     const at = clock();
@@ -80,7 +80,7 @@ export const restoreRight = ({ db, clock }: Deps, operator: string, id: string):
     return true;
   });
 
-/** What is withdrawn now, newest first. */
+/** Returns the active withdrawals, newest first. */
 export const readWithdrawals = async (db: Db): Promise<Withdrawal[]> => {
   const { rows } = await db.query<Withdrawal>(
     `SELECT retirada_id AS id, cliente_id AS "clientId", solicitante AS subject,
@@ -109,9 +109,9 @@ export const appliesTo = (
     (caller.names ?? []).includes(subject.toLowerCase()));
 
 /**
- * What a token still allows. A token for all areas, all clients or (`admin`) all scopes loses all of them with the
- * first one that is withdrawn: it can't say "all but this one", and a wider answer would be a leak. A token whose areas
- * or clients are all gone allows nothing: without them it would mean every client, or every area of a client.
+ * Returns the principal without its withdrawn rights. A wildcard (`*` or `admin`) is removed entirely by any
+ * withdrawal of its type, since it cannot express "all but one". If the last area or customer is withdrawn,
+ * all rights are removed, since an empty list would mean every customer, or every area of a customer.
  */
 export const withoutWithdrawn = (principal: Principal, withdrawals: readonly Withdrawal[]): Principal => {
   const own = withdrawals.filter((withdrawal) => appliesTo(withdrawal, principal));
@@ -141,8 +141,8 @@ export const withoutWithdrawn = (principal: Principal, withdrawals: readonly Wit
 const digestOf = (name: string): string => hash('sha256', name, 'base64url').slice(0, 16);
 
 /**
- * Who a download link was issued to, and the withdrawals that their rights had been checked against. It has digests in
- * place of names, because addresses end up in logs.
+ * Identifies a download link's holder and the withdrawals already applied when it was issued. It uses digests
+ * instead of names, because URLs end up in logs.
  */
 export const holderOf = ({ clientId, subject, names = [], withdrawalIds = [] }: Principal): string =>
   [`client ${clientId}`, ...[subject, ...names].map((name) => `subject ${name}`), ...withdrawalIds]
@@ -162,9 +162,9 @@ const isWithdrawnFrom = (holder: string, withdrawals: readonly Withdrawal[]): bo
 };
 
 /**
- * Has `authenticate` answer what a token still allows. The withdrawals are kept in memory and read anew each second, so
- * that no request waits for them. While the database is away, those that were read last hold.
- * @throws what the database throws, where they can't be read at the start
+ * Wraps `authenticate` to remove withdrawn rights. Withdrawals are cached in memory and reloaded every
+ * second, so that no request waits for the database. During an outage the last loaded ones apply.
+ * @throws the database's error if the first load fails
  */
 export const watchWithdrawals = async (
   authenticate: Authenticate,

@@ -57,7 +57,7 @@ const fileSchema = (main: string) =>
     }
   });
 
-/** Whose tokens are accepted, the main issuer first, and how the portal signs people in there. */
+/** The trusted issuers, with the main one first, and the portal's client at the main issuer. */
 export type Identity = {
   readonly issuers: readonly [TrustedIssuer, ...TrustedIssuer[]];
   readonly portal: IssuerClient;

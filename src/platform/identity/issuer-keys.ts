@@ -16,7 +16,7 @@ const reloadPauseMs = 1_000;
 
 const timeoutMs = 3_000;
 
-/** The address of an issuer's keys, by OpenID Connect Discovery 1.0, section 4, with its own name and claims. */
+/** Fetches an issuer's JWKS URL, name and supported claims (OpenID Connect Discovery 1.0, section 4). */
 export const discoverIssuer = async (
   issuer: string,
 ): Promise<{ jwksUrl: string; issuer: unknown; claims: unknown[] }> => {
@@ -54,7 +54,7 @@ export const remoteKeys = (issuer: string, jwksUrl: string | undefined): (() => 
     return async (header, token) => {
       if (keys.fresh && Date.now() - fetchedAt > recheckMs) {
         fetchedAt = Date.now();
-        // An issuer that is unavailable has not withdrawn its keys.
+        // If the issuer is unavailable, keep using the cached keys.
         await keys.reload().catch(() => {});
       }
       try {

@@ -8,7 +8,7 @@ export type SeenCaller = {
   readonly names?: readonly string[] | undefined;
 };
 
-/** In place of a client id: every client. */
+/** Wildcard client id that matches every client. */
 export const everyClient = '*';
 
 /** Names are only ever compared, so the table holds no readable e-mail address. */

@@ -1,6 +1,9 @@
 import type { JWTPayload } from 'jose';
 
-/** Who holds a token. `unknown`: the token proves neither, so it does not count as a person. */
+/**
+ * The kind of caller that holds a token. `unknown` means that the token proves neither, and does not count as
+ * a person.
+ */
 export type CallerKind = 'person' | 'system' | 'unknown';
 
 /** The claims to read for each fact. Of `subject` and `client` the first present one counts; the others are merged. */
@@ -79,7 +82,7 @@ export const presets = {
     isAccessToken: ({ azp, client_id, nonce }) => (azp ?? client_id) !== undefined && nonce === undefined,
   },
   cognito: {
-    // Its machine tokens have `auth_time` too.
+    // Cognito's machine tokens also have `auth_time`, so it is no evidence of a person.
     claims: { ...standard, roles: ['cognito:groups'], names: ['username', 'email'] },
     personEvidence: firstPresent('username'),
     isAccessToken: ({ token_use }) => token_use === 'access',
@@ -88,7 +91,10 @@ export const presets = {
 
 export type PresetName = keyof typeof presets;
 
-/** What shows that a token was issued to a client for itself, at any issuer. */
+/**
+ * Returns the evidence that a token was issued to a client for its own use, or undefined. It applies to any
+ * issuer.
+ */
 const systemEvidence = (payload: JWTPayload, clientId: string): string | undefined => {
   const { sub, oid, gty, grant_type: grant, preferred_username: user } = payload;
   if (sub === undefined) return 'the token has no sub';

@@ -1,17 +1,22 @@
 import type { JWTPayload } from 'jose';
 import { type CallerKind, type ClaimNames, callerKindOf, type PresetName, presets } from './presets.ts';
 
-/** What a role or a client is given. Scopes without areas apply in the areas that the caller has from elsewhere. */
+/** The rights granted to a role or client. Without `areas`, the scopes apply in the caller's shared areas. */
 export type Mapping = { readonly scopes?: readonly string[]; readonly areas?: readonly string[] };
 
-/** How the tokens of one issuer become rights. All defaults: the issuer has no entry in the identity file. */
+/**
+ * Rules that map one issuer's tokens to rights. An issuer without an entry in the identity file gets the
+ * defaults.
+ */
 export type RightsRules = {
   readonly audience: string | readonly string[];
-  /** Prefix of its subjects and clients, so that it cannot impersonate those of another issuer. */
+  /**
+   * Prefix for the issuer's subject and client ids, so that it cannot impersonate those of another issuer.
+   */
   readonly name?: string | undefined;
   readonly preset?: PresetName | undefined;
   readonly claims?: Partial<ClaimNames> | undefined;
-  /** Whose tokens get the scopes that they carry. `api`: all but the portal's. */
+  /** Which tokens are granted the scopes that they carry. `api` means all but the portal's. */
   readonly tokenScopes?: 'none' | 'systems' | 'api' | 'all' | undefined;
   /** Removed from the token's scopes, such as Cognito's `lastro/`. Scopes without it are ignored. */
   readonly scopePrefix?: string | undefined;
@@ -27,7 +32,7 @@ export type Grant = {
   readonly areas: readonly string[];
 };
 
-/** What a verified token gets, and why. */
+/** The rights of a verified token, with their sources. */
 export type Rights = {
   readonly clientId: string;
   readonly subject: string;
@@ -38,7 +43,7 @@ export type Rights = {
   /** Areas that belong to no one grant: the token's claim, and mappings without scopes. */
   readonly sharedAreas: readonly string[];
   readonly clients: readonly string[];
-  /** What the token carries that gives no rights. */
+  /** Explanations of the token's scopes and roles that grant no rights. */
   readonly notes: readonly string[];
 };
 
@@ -57,7 +62,10 @@ const textsOf = (payload: JWTPayload, paths: readonly string[]): string[] =>
     .flatMap((path) => claimAt(payload, path))
     .filter((item): item is string => typeof item === 'string' && item !== '');
 
-/** Lists may also be one text with spaces. Not so roles: a group's name can contain spaces. */
+/**
+ * Reads claims that are arrays or space-separated strings. Not used for roles, since a group name can contain
+ * spaces.
+ */
 const wordsOf = (payload: JWTPayload, paths: readonly string[]): string[] =>
   paths.flatMap((path) => {
     const texts = textsOf(payload, [path]);

@@ -4,7 +4,10 @@ import { transaction } from '../postgres/pool.ts';
 import { enqueueRun, runQueue } from './run-kinds.ts';
 import type { Assistance, assistKind } from './run-tasks.ts';
 
-/** How a command asks workers for assistance, by LAKE_ASSISTANTS. If they cannot be asked, the run works alone. */
+/**
+ * Lets a command request up to LAKE_ASSISTANTS workers as assistants. If the request fails, the run continues
+ * alone.
+ */
 export const commandAssistance = (
   context: CliContext,
   kind: ReturnType<typeof assistKind>,

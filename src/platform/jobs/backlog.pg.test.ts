@@ -14,7 +14,7 @@ it('an idle desk exports the metrics for DNS and scaling, and only jobs that wai
 
   const { orderKey } = await desk.place(orderOf('other_reservation'));
   expect((await desk.until(orderKey, isWaiting)).waiting).toMatchObject({ reason: 'needs_review' });
-  // No job is taken from here on.
+  // Stop the worker, so that no more jobs are fetched.
   await desk.parts.jobs.close();
   await desk.db.query("UPDATE envelopes SET data_criacao = data_criacao - interval '1 hour'");
   expect(await gauge('lastro_orders_waiting_seconds')).toBeGreaterThan(3_000);

@@ -11,7 +11,7 @@ type Outcome = {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** It was asked to stop before its end. */
+  /** True if the command was asked to stop before it finished. */
   readonly isStopped?: boolean;
 };
 
@@ -24,10 +24,13 @@ export type RunLastro = (
   options: { signal: AbortSignal; origin?: RunOrigin; warm?: boolean | undefined },
 ) => Promise<Outcome>;
 
-/** Characters kept of standard error: its end says why a command failed. */
+/** Trailing characters of standard error to keep, since the end says why a command failed. */
 const keptCharacters = 4_000;
 
-/** An idle process holds about 250 MB. It waits longer than the default cadence of five minutes. */
+/**
+ * Limits of the pool of idle processes, each of which holds about 250 MB. The timeout exceeds the default
+ * five-minute schedule.
+ */
 const idle = { processes: 2, ms: 6 * 60_000 };
 
 /**
@@ -79,7 +82,7 @@ const outcomeOf = (
       );
       resolve({ outcome: { code, stdout, stderr, isStopped: signal.aborted }, isAlive });
     };
-    // A process that a signal ended has no code.
+    // A process killed by a signal has no exit code.
     const onClose = (code: number | null): void => end(code ?? 1, false);
     for (const name of ['stdout', 'stderr'] as const) {
       child[name]?.setEncoding('utf8').on('data', (chunk: string) => {

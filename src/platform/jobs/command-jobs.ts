@@ -4,7 +4,10 @@ import { addressOf } from '../postgres/pool.ts';
 import type { Jobs, Queue } from './jobs.ts';
 import { openJobs } from './open-jobs.ts';
 
-/** The job system for one command: it sends, looks and schedules, and works on nothing. */
+/**
+ * Opens the job system for a CLI command, which can enqueue, inspect and schedule jobs but does not process
+ * them.
+ */
 export const openCommandJobs = async (
   context: Pick<CliContext, 'postgres'>,
   queues: readonly Queue<object>[],

@@ -10,13 +10,13 @@ import type { HttpClient } from '../connections/http-client.ts';
 /** A ServiceNow instance's Table API. `token` is a fixed bearer token in place of `auth`. */
 export type ServiceNow = ServiceNowConnection & { readonly token?: string };
 
-/** What an incident is about. One subject has at most one open incident: it is found by the id. */
+/** The topic of an incident. Each subject has at most one open incident, found by `id`. */
 export type Subject = {
-  /** `lastro:consolidate:kconnect.events` */
+  /** Correlation id, such as `lastro:consolidate:kconnect.events`. */
   readonly id: string;
   /** The part of the product: `Lastro consolidation`. */
   readonly part: string;
-  /** `Consolidation of kconnect.events failed` */
+  /** The incident's title, such as `Consolidation of kconnect.events failed`. */
   readonly title: string;
 };
 
@@ -64,7 +64,8 @@ const call = async <Answer>(
       ? z.object({ result: schema }).safeParse(JSON.parse(text))
       : undefined;
   if (parsed?.success) return parsed.data.result;
-  // A refusal of credentials may repeat them, and an unexpected record may be another team's.
+  // Do not quote these bodies: a 401 may echo the credentials, and an unexpected record may be another
+  // team's.
   const quoted = response.status === 401 || parsed ? '' : `: ${maskText(text.slice(0, 200))}`;
   const advice =
     response.status === 403 && body?.close_code
@@ -88,7 +89,9 @@ export const probeServiceNow = async (serviceNow: ServiceNow): Promise<void> => 
 
 const urgencies = { critical: '1', warning: '2', info: '3' } as const;
 
-/** The field keeps 100 characters, and `^` separates the clauses of a query. */
+/**
+ * Fits an id to `correlation_id`, which holds 100 characters and must not contain the query separator `^`.
+ */
 const correlationId = (id: string): string =>
   id.length <= 100 && !id.includes('^')
     ? id
@@ -114,9 +117,10 @@ const findOpen = async (
 };
 
 /**
- * Opens an incident with `description`, or adds `again` as a work note to the one that is open already. Answers its
- * number. CPF, e-mail and phone are masked in all texts: they quote errors, and another system keeps them.
- * @throws Error ServiceNow did not take it
+ * Opens an incident with `description`, or adds `again` as a work note to the open one. Returns the incident
+ * number. CPFs, e-mail addresses and phone numbers are masked, since the texts quote errors and are stored in
+ * another system.
+ * @throws Error if the request to ServiceNow fails
  */
 export const openIncident = async (
   serviceNow: ServiceNow,
@@ -146,8 +150,8 @@ export const openIncident = async (
 };
 
 /**
- * Resolves the open incident of the subject, if there is one, with `notes`. Answers its number.
- * @throws Error ServiceNow did not take it
+ * Resolves the subject's open incident, if any, with `notes`. Returns the incident number.
+ * @throws Error if ServiceNow does not resolve it
  */
 export const resolveIncident = async (
   serviceNow: ServiceNow,
@@ -168,7 +172,7 @@ export const resolveIncident = async (
   return found.number;
 };
 
-/** Where failures are told, as the settings say. @throws ExpectedError for an address without a token */
+/** Returns the configured ServiceNow instance, if any. @throws ExpectedError for a URL without a token */
 export const configuredServiceNow = (
   config: Pick<Config, 'SERVICENOW_URL' | 'SERVICENOW_TOKEN' | 'LASTRO_CONNECTIONS'>,
 ): ServiceNow | undefined => {
@@ -182,7 +186,7 @@ export const configuredServiceNow = (
 
 export type IncidentDeps = {
   readonly serviceNow?: ServiceNow | undefined;
-  /** Told where ServiceNow did not answer. */
+  /** Receives status messages, such as an opened incident or a failed request to ServiceNow. */
   readonly notice: (message: string) => void;
 };
 

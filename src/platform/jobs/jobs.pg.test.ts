@@ -20,7 +20,8 @@ const queueOf = (name: string): Queue<Work> => ({
   urgent: true,
 });
 
-// To open the job system takes longer than most of these tests: each has a queue of its own instead.
+// Opening the job system takes longer than most of these tests, so they share one and each gets its own
+// queue.
 const queues = Array.from({ length: 17 }, (_, index) => queueOf(`work_${index}`));
 const unused = [...queues];
 const newQueue = (): Queue<Work> => unused.pop() ?? expect.unreachable('expected a queue for each test');
@@ -73,7 +74,7 @@ it('asks for the jobs of all queues at once while there is nothing to do', async
     );
     return rows[0]?.n ?? 0;
   };
-  // The server counts up to ten seconds late what sessions did: the first seconds may show what was before.
+  // PostgreSQL's statistics lag by up to ten seconds, so the first samples may include earlier activity.
   await eventually('three seconds with few statements', async () => {
     const before = await count();
     await sleep(3_000);

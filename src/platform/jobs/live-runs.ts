@@ -1,9 +1,9 @@
 import { type LiveTopic, writtenSinceSql } from '../http/live.ts';
 
-/** Of older ones nobody waits for anything. */
+/** Number of most recent runs to check for changes. Older runs are of no interest to a live page. */
 const newest = 200;
 
-/** Runs of long work: when they begin and end, and each few seconds how far they are. */
+/** Live topic for runs: an event when a run starts or ends, and its progress every few seconds. */
 export const liveRuns: LiveTopic = {
   scope: 'ops:read',
   changes: async (db, _principal, { snapshot }) => {

@@ -82,7 +82,7 @@ export const openJobs = async ({
     await boss.start();
     await declareQueues(boss, queues);
   } catch (error) {
-    // Its timers and connections would keep the failed process alive.
+    // Stop pg-boss, since its timers and connections would keep the failed process alive.
     await boss.stop({ graceful: false });
     throw error;
   }

@@ -11,28 +11,33 @@ import { type Jobs, PermanentJobError, type Queue } from './jobs.ts';
 import { type Run, type RunOrigin, runLease } from './runs.ts';
 
 /**
- * A kind of long work that workers start, by a schedule or because it is tried again. Each run is a command line of
- * its own, which records itself by `runUnderLease`.
+ * A kind of long-running work that workers start on a schedule or as a retry. Each run is a separate `lastro`
+ * command, which records itself with `runUnderLease`.
  */
 export type RunKind<Input extends object> = {
-  /** In `lastro runs`, and of its queue. */
+  /** The kind's name in `lastro runs`, and the name of its queue. */
   readonly name: string;
   readonly input: z.ZodType<Input>;
-  /** What only one run at a time may work on. */
+  /** Returns the resource, such as a table, that only one run at a time may work on. */
   readonly subject: (input: Input) => string;
-  /** Arguments of `lastro`. The worker stands in another folder: paths are absolute. */
+  /**
+   * Returns the arguments of `lastro`. Paths must be absolute, since the worker has another working
+   * directory.
+   */
   readonly command: (input: Input) => readonly string[];
-  /** Of the incident that a failure opens: `Consolidation of kconnect.events failed`. */
+  /**
+   * Returns the title of the incident for a failed run, such as `Consolidation of kconnect.events failed`.
+   */
   readonly failure: (subject: string) => string;
-  /** Where people read on: `docs/consolidate.md`. */
+  /** The documentation page that messages refer to, such as `docs/consolidate.md`. */
   readonly docs: string;
-  /** Departures from `patience` below. */
+  /** Overrides of `defaultRetry`. */
   readonly retry?: Partial<typeof patience>;
-  /** Jobs of one subject wait for each other. Else one that finds another run at work is left out. */
+  /** If true, jobs for one subject run in order. Otherwise a job is skipped if another run is in progress. */
   readonly ordered?: boolean;
-  /** Its runs are often small, and may reuse the process of an earlier one. */
+  /** If true, runs may reuse the process of an earlier run. For kinds whose runs are often small. */
   readonly warm?: boolean;
-  /** Joins the transaction after a run that passed: what follows from it. */
+  /** Called in a transaction after a successful run, for follow-up work. */
   readonly onDone?: (tx: Tx, jobs: Jobs, input: Input) => Promise<void>;
 };
 
@@ -44,7 +49,10 @@ export const commandOptions = (input: object): string[] =>
     return value === true ? [option] : [option, String(value)];
   });
 
-/** A run that failed left nothing that the next one does not take up; pg-boss beats for it while its worker lives. */
+/**
+ * Retries are safe, since the next run resumes a failed one. Expiry can be long, since pg-boss sends
+ * heartbeats while the worker is alive.
+ */
 const patience = {
   retryLimit: 2,
   retryDelaySeconds: 60,
@@ -65,7 +73,7 @@ export const runQueue = <Input extends object>({
   orderedByKey: ordered,
 });
 
-/** Has a worker run the kind once, after the caller's transaction. */
+/** Enqueues one run, which a worker starts after the caller's transaction commits. */
 export const enqueueRun = <Input extends object>(
   jobs: Pick<Jobs, 'enqueue'>,
   tx: Tx,
@@ -77,8 +85,8 @@ export const enqueueRun = <Input extends object>(
 export type ScheduledRun<Input extends object> = { readonly cron: string; readonly input: Input };
 
 /**
- * Has workers run the kind at the cron's times (UTC). One schedule a subject: another one takes its place.
- * @throws ExpectedError for a cron expression that is none
+ * Schedules runs by a cron expression (UTC), replacing any schedule for the same subject.
+ * @throws ExpectedError if the cron expression is invalid
  */
 export const scheduleRun = async <Input extends object>(
   jobs: Jobs,
@@ -94,7 +102,7 @@ export const scheduleRun = async <Input extends object>(
   }
 };
 
-/** What is scheduled of a kind, by subject. */
+/** Lists a kind's schedules, sorted by subject. */
 export const scheduledRuns = async <Input extends object>(
   jobs: Jobs,
   kind: RunKind<Input>,
@@ -105,7 +113,7 @@ export const scheduledRuns = async <Input extends object>(
     .map(({ cron, data }) => ({ cron, input: kind.input.parse((data as RunJob<Input>).input) }));
 };
 
-/** Answers whether there was a schedule. */
+/** Removes a subject's schedule, and returns whether there was one. */
 export const unscheduleRun = async <Input extends object>(
   jobs: Jobs,
   { name }: RunKind<Input>,
@@ -122,7 +130,10 @@ export type RetryRun = (
   by: string,
 ) => Promise<void>;
 
-/** Has a worker start a run again, as it was started. @throws ExpectedError where it runs still */
+/**
+ * Returns a function that enqueues a run again with its original input. It throws ExpectedError if the run
+ * has not finished.
+ */
 export const retryOf =
   <Input extends object>(kind: RunKind<Input>): RetryRun =>
   async ({ pool, jobs }, run, by) => {
@@ -145,7 +156,7 @@ export type RunWorkDeps = {
   readonly serviceNow?: ServiceNow | undefined;
 };
 
-/** Takes the jobs of a kind until the job system is closed, each in a process of its own. */
+/** Processes a kind's jobs, each in a child process, until the job system is closed. */
 export const workOnRuns = async <Input extends object>(
   deps: RunWorkDeps,
   kind: RunKind<Input>,
@@ -175,9 +186,10 @@ const runOnce = async <Input extends object>(
   const about = { kind: kind.name, subject };
   const incidents = { ...deps, notice: (message: string) => log.warn(about, message) };
   if (await isHeld(db, runLease(kind.name, subject))) {
-    // Somebody at a terminal, or a process that died just now: this run's own work is still to be done.
+    // The lease belongs to a manual run or a process that just died. This job's own work is still pending, so
+    // retry.
     if (kind.ordered) throw new Error(`another run is in progress for ${subject}; will retry`);
-    // A run that takes longer than the schedule's pace: the next one has nothing to do.
+    // The previous run is still in progress, so this one is redundant.
     log.info(about, 'run skipped: another run is in progress for the same subject');
     return;
   }
@@ -202,7 +214,7 @@ const runOnce = async <Input extends object>(
       .split('\n')
       .at(-1)
       ?.replace(/^lastro: /, '') || `the run exited with ${code}`;
-  // Somebody cancelled it, and does not want it tried again.
+  // Exit code 3 means that the run was cancelled, so it is not retried.
   if (code === 3) return log.info({ ...about, reason }, 'run cancelled');
   if (isStopped) throw new Error('interrupted; the next run resumes from the last commit');
   await reportOutcome(incidents, incidentOf(kind, subject), { docs: kind.docs, error: reason });

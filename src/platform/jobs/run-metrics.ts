@@ -1,9 +1,9 @@
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 
-/** Metrics of long work: how the newest run of each kind and subject ended, and what is missing of each source. */
+/** Registers gauges for the latest run of each kind and subject, and for each source's missing windows. */
 export const watchRuns = (deps: GaugeDeps): void => {
   const labelNames = ['kind', 'subject'];
-  // Of the newest alone: the table keeps years.
+  // Reads only the most recent runs, since the table keeps years of history.
   const newestRuns = (value: string): string =>
     `SELECT DISTINCT ON (kind, subject) kind, subject, ${value} AS value
      FROM (SELECT * FROM runs ORDER BY seq DESC LIMIT 2000) r

@@ -14,7 +14,7 @@ import { runLeaseTtlMs } from './runs.ts';
  * that claims tasks of the same run, and commits under the run's fence.
  */
 
-/** Asks so many workers to assist a run. Absent where a run works alone. */
+/** Lets a run request up to `max` workers as assistants. A run without it works alone. */
 export type Assistance = {
   readonly max: number;
   readonly request: (runId: string, count: number) => Promise<void>;
@@ -45,7 +45,7 @@ export const addTask = async (
   );
 };
 
-/** Removes a run's tasks, and those that killed holders of its lease have left. */
+/** Removes a run's tasks, and any left by earlier holders of its lease that were killed. */
 export const removeTasks = async (db: Db, { fence }: OwningRun): Promise<void> => {
   await db.query('DELETE FROM run_tasks WHERE lease_name = $1 AND fence <= $2', [
     fence.name,
@@ -68,7 +68,10 @@ export type TaskOptions = {
   readonly pool: Pool;
   readonly runId: string;
   readonly signal: AbortSignal;
-  /** The run itself waits for tasks that others have claimed, and takes them over if these die or give up. */
+  /**
+   * The owner waits for tasks that assistants have claimed, and takes them over if an assistant dies or gives
+   * up.
+   */
   readonly role: 'owner' | 'assistant';
   /** How long a dead process keeps its claim. */
   readonly ttlMs?: number | undefined;

@@ -11,7 +11,7 @@ import { openJobs } from './open-jobs.ts';
 import { type RunKind, retryOf, runQueue, scheduledRuns, scheduleRun, workOnRuns } from './run-kinds.ts';
 import { cancelRun, listRuns, type Run, runUnderLease } from './runs.ts';
 
-// All that a new kind of run takes: what it is called, what it works on, its command line, and the work itself.
+// A minimal run kind: a name, a subject and a command line. `idleCommand` does its work.
 const idle: RunKind<{ table: string }> = {
   name: 'idle',
   input: z.strictObject({ table: z.string() }),
@@ -91,7 +91,7 @@ it('runs, and says who started it, how far it came and what it said', async () =
 it('is cancelled wherever it runs, and then not tried again', async () => {
   await start('long');
   const { runId } = await settled('long', 'running');
-  // Another one of the same subject has nothing to do.
+  // A second run for the same subject is skipped.
   await start('long');
   await cancelRun(database.pool, runId, 'rui');
   expect((await settled('long', 'cancelled')).error).toContain(`${runId} was cancelled by rui`);

@@ -9,37 +9,37 @@ import { type Fence, holderName, withLease } from '../ledger/leases.ts';
 import { type Db, type Tx, transaction } from '../postgres/pool.ts';
 
 /**
- * `rolled_back`: it was done, and undone later. `cancelled`: somebody stopped it, or its process was asked to end;
- * what it had committed stands.
+ * `rolled_back`: the run completed and was undone later. `cancelled`: a user stopped it, or its process was
+ * asked to exit; its committed work is kept.
  */
 export type RunState = 'running' | 'done' | 'failed' | 'cancelled' | 'rolled_back';
 
-/** What had a run started. `retry`: `lastro runs retry`. */
+/** How a run was started. `retry` means `lastro runs retry`. */
 export type RunTrigger = 'schedule' | 'terminal' | 'api' | 'retry';
 
 export type RunOrigin = { readonly trigger: RunTrigger; readonly startedBy: string };
 
 export type Progress = { readonly done: number; readonly total?: number; readonly unit: string };
 
-/** One run of long work, of whatever kind. */
+/** The record of one run of long-running work, of any kind. */
 export type Run = {
   readonly runId: string;
   readonly kind: string;
-  /** What only one run of the kind may work on at a time: a table, a pipeline. */
+  /** The resource that only one run of this kind may work on at a time, such as a table or pipeline. */
   readonly subject: string;
-  /** Where its data comes from. */
+  /** The source of the run's data. */
   readonly source: string;
-  /** What starts it again; null: nothing does. */
+  /** The input needed to retry the run, or null if it cannot be retried. */
   readonly input: object | null;
   readonly trigger: RunTrigger;
   readonly startedBy: string;
   readonly state: RunState;
   readonly progress: Progress | null;
   readonly counts: unknown;
-  /** What the kind itself keeps of the run. */
+  /** Details specific to the run's kind. */
   readonly details: Readonly<Record<string, unknown>>;
   readonly error: string | null;
-  /** What the run said while it worked; the newest lines where it said much. */
+  /** The run's log, truncated to its newest lines. */
   readonly log: string;
   readonly startedAt: Date;
   readonly finishedAt: Date | null;
@@ -55,7 +55,7 @@ export type RunFilter = {
   readonly limit?: number | undefined;
 };
 
-/** Newest first. */
+/** Lists runs, newest first. */
 export const listRuns = async (
   db: Db,
   { kinds, subject, state, limit = 50 }: RunFilter = {},
@@ -75,8 +75,8 @@ export const findRun = async (db: Db, runId: string): Promise<Run | undefined> =
 };
 
 /**
- * Asks a run to stop: it does so within seconds, at its next safe point, wherever it runs.
- * @throws ExpectedError there is no such run, or it has ended
+ * Requests cancellation. The run stops within seconds, at its next safe point, in whichever process it runs.
+ * @throws ExpectedError if the run does not exist or has ended
  */
 export const cancelRun = async (db: Db, runId: string, by: string): Promise<void> => {
   const { rowCount } = await db.query(
@@ -91,7 +91,10 @@ export const cancelRun = async (db: Db, runId: string, by: string): Promise<void
   );
 };
 
-/** A person at a terminal, unless the process that started this one says otherwise (see child-process.ts). */
+/**
+ * Returns this process's trigger and user. The default is a user at a terminal; a parent process can override
+ * it (see child-process.ts).
+ */
 export const runOrigin = (env: NodeJS.ProcessEnv = process.env): RunOrigin => {
   const trigger = env['LASTRO_RUN_TRIGGER'];
   return {
@@ -100,7 +103,7 @@ export const runOrigin = (env: NodeJS.ProcessEnv = process.env): RunOrigin => {
   };
 };
 
-/** Somebody cancelled the run. Exit code 3: whoever started the process need not try again. */
+/** The run was cancelled. Exit code 3 tells the parent process not to retry. */
 export class RunCancelledError extends ExpectedError {
   readonly by: string;
 
@@ -114,15 +117,15 @@ export class RunCancelledError extends ExpectedError {
 type NewRun = Pick<Run, 'kind' | 'subject' | 'source'> & {
   readonly input?: object | undefined;
   readonly details?: Readonly<Record<string, unknown>>;
-  /** Default: this process's. */
+  /** Who started the run, and how. Default: `runOrigin()`. */
   readonly origin?: RunOrigin;
-  /** The lease under which it works: runs under earlier tokens of it are dead. */
+  /** The fence of the run's lease. Runs with earlier tokens of that lease are dead. */
   readonly fence: Fence;
   readonly at: Date;
   readonly runId: string;
 };
 
-/** Records a run's start, and ends the records of runs that the lease shows to be dead. */
+/** Records a run's start, and marks unfinished runs with earlier tokens of its lease as failed. */
 const startRun = async (tx: Tx, run: NewRun): Promise<void> => {
   const { runId, kind, subject, source, input, details = {}, fence, at, origin = runOrigin() } = run;
   await tx.query(
@@ -152,14 +155,17 @@ const startRun = async (tx: Tx, run: NewRun): Promise<void> => {
 export type RunEnd = {
   readonly state: Exclude<RunState, 'running' | 'rolled_back'>;
   readonly counts?: object | undefined;
-  /** Added to those that are there. */
+  /** Details to merge into the run's existing ones. */
   readonly details?: Readonly<Record<string, unknown>>;
   readonly error?: string;
-  /** Where someone else than its process ends it: the process hears of it as by `cancelRun`. */
+  /** Set if the run is ended from outside its process, which then notices as it does with `cancelRun`. */
   readonly cancelledBy?: string;
 };
 
-/** Records how a run ended; to be called in the transaction of its last commit. The first end counts. */
+/**
+ * Records how a run ended. Call it in the transaction of the run's last commit. It has no effect on a run
+ * that has already ended.
+ */
 export const endRun = async (
   db: Db,
   runId: string,
@@ -180,7 +186,7 @@ export const endRun = async (
   );
 };
 
-/** How an error ends a run: as an expected failure with its message, or as a run that was stopped. */
+/** Maps an error to a run's end: `cancelled` for a cancellation or abort, otherwise `failed`. */
 export const failedEnd = (failure: unknown): RunEnd & { readonly error: string } => {
   const error = firstError(failure);
   const known = expectedError(error);
@@ -199,13 +205,13 @@ export type WatchedRun = {
   readonly progress: (progress: Progress) => void;
   /** Adds a line to the run's log. */
   readonly note: (line: string) => void;
-  /** Stores the last lines. */
+  /** Stops the heartbeat and flushes the remaining log and progress. */
   readonly stop: () => Promise<void>;
 };
 
-/** Carries progress and log to the run's row every two seconds, and brings back whether it was cancelled. */
+/** Writes progress and log to the run's row every two seconds, and checks whether the run was cancelled. */
 export const watchRun = (db: Db, runId: string, outer?: AbortSignal): WatchedRun => {
-  // Not AbortSignal.any: its signals may be collected as garbage while somebody waits for them.
+  // `AbortSignal.any` is avoided, because its signals can be garbage-collected while still awaited.
   const ending = new AbortController();
   const endWithOuter = (): void => ending.abort(outer?.reason);
   outer?.addEventListener('abort', endWithOuter, { once: true });
@@ -225,7 +231,8 @@ export const watchRun = (db: Db, runId: string, outer?: AbortSignal): WatchedRun
       const by = rows[0]?.cancelled_by;
       if (by) ending.abort(new RunCancelledError(runId, by));
     } catch {
-      // The database is away: told again by the next beat. Whether the run may go on is the lease's business.
+      // The database is unavailable, so keep the lines for the next heartbeat. The lease decides whether the
+      // run may continue.
       lines = told + lines;
     }
   };
@@ -254,14 +261,17 @@ export type LeasedRun = Omit<WatchedRun, 'stop'> & {
   readonly runId: string;
   readonly fence: Fence;
   readonly at: Date;
-  /** Records the end in the transaction of the last commit. Not called: the run is done when the work returns. */
+  /**
+   * Records the run's end in the transaction of its last commit. If it is not called, the run is marked done
+   * when the work returns.
+   */
   readonly finish: (tx: Tx, end?: Omit<RunEnd, 'state' | 'error'>) => Promise<void>;
 };
 
 export type TrackRun = Omit<NewRun, 'fence' | 'at' | 'runId'> & {
-  /** Joins the transaction that records the start. */
+  /** Runs in the transaction that records the start. */
   readonly onStart?: (tx: Tx, run: Pick<LeasedRun, 'runId' | 'fence' | 'at'>) => Promise<unknown>;
-  /** Joins the transaction that records a failure. */
+  /** Runs in the transaction that records a failure. */
   readonly onFailure?: (
     tx: Tx,
     run: Pick<LeasedRun, 'runId' | 'fence' | 'at'>,
@@ -296,10 +306,11 @@ export const trackRun = async <Result>(
     if (!finished) await endRun(pool, runId, { state: 'done' });
     return result;
   } catch (error) {
-    // The signal's reason says why; what the work threw may only be what an interrupted part said.
+    // Prefer the abort reason, since the thrown error may be only a side effect of the interruption.
     const cause = watched.signal.aborted ? watched.signal.reason : error;
     const end = failedEnd(cause);
-    // A replaced run's report is refused like its commit, and a database that is away takes none: the error counts.
+    // Recording the failure can itself fail, if the run was fenced out or the database is unavailable. The
+    // original error is thrown either way.
     await transaction(pool, async (tx) => {
       await endRun(tx, runId, end);
       await onFailure?.(tx, held, end.error);
@@ -310,15 +321,19 @@ export const trackRun = async <Result>(
   }
 };
 
-/** Of a kind's subject: held by its runs, and by whatever else must not meet them. */
+/**
+ * Returns the lease name for a kind's subject. Its runs hold the lease, as does any other work that must
+ * exclude them.
+ */
 export const runLease = (kind: string, subject: string): string => `${kind}/${subject}`;
 
-/** How long a run that died keeps the next one out. */
+/** Lease TTL: how long a dead run blocks the next one. */
 export const runLeaseTtlMs = 30_000;
 
 /**
- * Runs `work` as the only run of its kind and subject: lease, record, progress, log and cancelling come with it.
- * @throws LeaseHeldError another run works on the subject; its message says who
+ * Runs `work` as the only run of its kind and subject, with a lease, a run record, progress, a log and
+ * cancellation.
+ * @throws LeaseHeldError if another run holds the subject; the message names the holder
  * @throws RunCancelledError
  */
 export const runUnderLease = <Result>(

@@ -12,8 +12,9 @@ import type { Store } from '../store/store.ts';
 import { findForeignStore, headKey, recentPrefix, requireCurrentDatabase, segmentFolder } from './state.ts';
 
 /**
- * The journal keeps changes that a restore of the database must not undo in the object store. An entry is committed with
- * its change (most by a trigger), then published in an encrypted segment. See docs/recovery.md.
+ * The recovery journal stores, in the object store, the changes that a database restore must not undo. An
+ * entry is committed with its change (usually by a trigger), then published in an encrypted segment. See
+ * docs/recovery.md.
  */
 export type Journal = {
   readonly db: Pool;
@@ -33,7 +34,7 @@ export const openJournal = (config: Config, db: Pool, store: Store): Journal => 
 };
 
 const entryShape = z.object({
-  /** By the database's clock, in ISO 8601 with microseconds, so that entries sort as text. */
+  /** Time by the database's clock, in ISO 8601 with microseconds, so that entries sort as text. */
   at: z.string(),
   kind: z.string(),
   body: z.record(z.string(), z.unknown()),
@@ -58,7 +59,10 @@ export const subjectHasher = async (journal: Journal): Promise<(document: string
 const entrySql = `json_build_object(
   'at', to_char(created_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'), 'kind', kind, 'body', body)`;
 
-/** A trigger has no key, so it names a person by `cpf` in the entry's `records`. The store gets the keyed hash instead. */
+/**
+ * Replaces each `cpf` in the entries' `records` with its keyed hash before publishing. Triggers write the
+ * plain CPF, because they do not have the key.
+ */
 const withoutCpfs = async (journal: Journal, entries: readonly JournalEntry[]): Promise<JournalEntry[]> => {
   const hashOf = await subjectHasher(journal);
   return entries.map((entry) => {
@@ -139,7 +143,10 @@ export const publishJournal = async (journal: Journal): Promise<void> => {
   }
 };
 
-/** A segment with only the desk's entries expires; any other is kept for ever. */
+/**
+ * Assigns unpublished entries to a new segment and returns its id. A segment with only `desk.*` entries
+ * expires; any other is kept forever.
+ */
 const startSegment = (db: Pool): Promise<string> =>
   transaction(db, async (tx) => {
     const name = newId('jrn', new Date());

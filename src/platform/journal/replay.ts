@@ -5,9 +5,9 @@ import { type Db, transaction } from '../postgres/pool.ts';
 import { type Journal, type JournalEntry, publishJournal, readSegment } from './journal.ts';
 import { missingSegments, readHead } from './state.ts';
 
-/** What the journal holds and the database lacks. */
+/** The journal entries and segments that the database lacks. */
 export type Backlog = {
-  /** Oldest first. */
+  /** The missing entries, oldest first. */
   readonly entries: readonly JournalEntry[];
   readonly segments: readonly string[];
   /** Segments that are damaged, or were written with another secret. */
@@ -43,7 +43,7 @@ export const entriesOf = <Body extends object>(
 ): (Body & { at: string })[] =>
   entries.flatMap((entry) => (entry.kind === kind ? [{ ...shape.parse(entry.body), at: entry.at }] : []));
 
-/** Of journalled rows, the newest for each key. */
+/** Returns the newest journalled row for each key. */
 export const newestRows = (rows: readonly Row[], key: string): Row[] => [
   ...new Map(rows.map((row) => [row[key], row])).values(),
 ];

@@ -6,7 +6,7 @@ import { ObjectNotFoundError, readText, type Store } from '../store/store.ts';
 /** The database and the object store that belong together. */
 export type Stores = { readonly db: Db; readonly store: Store };
 
-/** Names the newest segment or checkpoint. */
+/** Key of the object that names the newest segment or checkpoint. */
 export const headKey = 'journal/head';
 export const segmentFolder = 'journal/segments/';
 
@@ -25,7 +25,7 @@ export class DatabaseBehindError extends ExpectedError {
   }
 }
 
-/** Whether a restore was detected and not yet reconciled. Asks only the database. */
+/** Whether a restore was detected and not yet reconciled. Queries only the database, not the store. */
 export const awaitsReconciliation = async (db: Db): Promise<boolean> => {
   const { rowCount } = await db.query('SELECT FROM recovery_state WHERE behind_since IS NOT NULL');
   return rowCount === 1;
@@ -47,8 +47,8 @@ export const readHead = (store: Store): Promise<string | undefined> =>
   );
 
 /**
- * Says so if this store lacks the journal that the database has started: the process has a wrong `OBJECT_STORE`, or the
- * store is lost. Entries published there would not be found after a restore.
+ * Returns an error message if this store lacks the journal that the database has started: `OBJECT_STORE` is
+ * wrong, or the store was lost. Entries published there would not be found after a restore.
  */
 export const findForeignStore = async ({ db, store }: Stores): Promise<string | undefined> => {
   const { rows } = await db.query<{ url: string | null }>('SELECT journal_url AS url FROM recovery_state');
@@ -105,7 +105,10 @@ export const isBehind = async (stores: Stores, depth: 'head' | 'all' = 'head'): 
   return isOlder;
 };
 
-/** To be called before anything is deleted. @throws DatabaseBehindError */
+/**
+ * Checks that the database is not older than the store. Call it before deleting anything. @throws
+ * DatabaseBehindError
+ */
 export const requireCurrentDatabase = async (
   stores: Stores,
   depth: 'head' | 'all' = 'head',

@@ -9,7 +9,7 @@ import { type Journal, openJournal, publishJournal } from './journal.ts';
 import { type Backlog, readBacklog, replayWithdrawals } from './replay.ts';
 import { isBehind } from './state.ts';
 
-/** How often a process looks for entries. With the write itself, an entry is in the store within a second. */
+/** Poll interval for new entries. Including the write, an entry reaches the store within a second. */
 const publishEveryMs = 400;
 const checkEveryMs = 30_000;
 const retryAfterMs = 5_000;
@@ -19,14 +19,14 @@ const startupWaitMs = 10_000;
 export type WatchJournalDeps = Omit<GaugeDeps, 'db'> & {
   /** Reapplies what cannot wait for `lastro database restored`, besides access withdrawals. Idempotent. */
   readonly replay: (backlog: Backlog) => Promise<unknown>;
-  /** For how many days the desk's entries are kept. */
+  /** Retention of the desk's entries, in days. */
   readonly keepDays: number;
 };
 
 /**
- * Keeps the journal current in a long-running process: publishes new entries, writes a checkpoint about once a minute,
- * and deletes expired segments. If the database is older than the store, it reapplies what was taken away before the
- * process serves requests.
+ * Keeps the journal current in a long-running process: publishes new entries, writes a checkpoint about once
+ * a minute, and deletes expired segments. If the database is older than the store, it replays access
+ * withdrawals and other urgent entries before the process serves requests.
  */
 export const watchJournal = async (
   journal: Journal,

@@ -1,7 +1,7 @@
 /** Kafka brokers that a setting names: by their addresses, or as an entry of the connections file. */
 export type KafkaAddress =
   | {
-      /** `host:port` */
+      /** Broker addresses as `host:port`. */
       readonly brokers: readonly string[];
       readonly tls?: boolean;
       /** For SASL/SCRAM-SHA-512. */

@@ -72,7 +72,7 @@ export const kafkaOptions = ({
   };
 };
 
-/** The errors at the bottom of the client's nested ones, where the cause is. */
+/** Returns the root causes of the Kafka client's nested errors. */
 const rootsOf = (error: unknown, depth = 0): unknown[] => {
   if (!(error instanceof Error) || depth > 10 || networkCause(error)) return [error];
   const inner: unknown[] = error instanceof AggregateError ? error.errors : error.cause ? [error.cause] : [];

@@ -10,9 +10,12 @@ export type RegisteredSchema =
   | { readonly problem: string };
 
 export type SchemaRegistry = {
-  /** @throws Error if the registry is unavailable or refuses: the event may be fine, so it must be read again */
+  /**
+   * Returns the schema with this id. @throws Error if the registry is unavailable or rejects the request; the
+   * event may be valid, so it must be retried
+   */
   readonly schema: (id: number) => Promise<RegisteredSchema>;
-  /** @throws Error with the cause */
+  /** Checks that the registry is reachable. @throws Error with the cause */
   readonly probe: () => Promise<void>;
   readonly close: () => Promise<void>;
 };
@@ -48,7 +51,7 @@ export const openSchemaRegistry = (connection: HttpConnection): SchemaRegistry =
     if (status === 404 && notFound.safeParse(json).success) return null;
     throw failure(`status ${status} for ${path}`);
   };
-  /** Texts of the schemas that one refers to, each after those it needs. */
+  /** Fetches the schemas that a schema references, in dependency order. */
   const referencesOf = async (
     { references }: z.output<typeof schemaSchema>,
     seen: Set<string>,

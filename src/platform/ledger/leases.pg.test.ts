@@ -33,7 +33,7 @@ const take = async (name: string, holder = 'ana', ttlMs = 60_000): Promise<Fence
   return { name, token: answer.lease.token };
 };
 
-/** What the passing of time does to a lease: its holder sends no heartbeat until it has expired. */
+/** Expires a lease, as if its holder had stopped sending heartbeats. */
 const expire = async (name: string): Promise<void> => {
   await database.pool.query(
     "UPDATE leases SET expires_at = clock_timestamp() - interval '1 s' WHERE name = $1",
@@ -135,7 +135,7 @@ describe('the fence of a commit', () => {
   it('refuses a zombie, a release and a lease that never was', async () => {
     const zombie = await take(newName());
     await expire(zombie.name);
-    await commit(zombie); // expired, but nobody else can have worked in between
+    await commit(zombie); // expired, but still valid: nobody else has held the lease
     const next = await take(zombie.name, 'rui');
     await expect(commit(zombie)).rejects.toThrow(FenceLostError);
     await expect(commit(zombie)).rejects.toThrow(/token 1 is no longer valid, found token 2 held by rui/);
@@ -217,7 +217,7 @@ describe('the fence of a commit', () => {
         for (let step = 0; step < 3; step += 1) {
           await commit(fence).catch((error: unknown) => refusals.push(error));
         }
-        // Dies here without a release: the 3 ms pass by themselves.
+        // Simulates a crash: the lease is not released, and expires after 3 ms.
       }
     };
     await Promise.all(Array.from({ length: 8 }, (_, n) => worker(n)));
@@ -257,7 +257,7 @@ describe('withLease', () => {
       { pool: database.pool, name, holder: 'ana', ttlMs: 60 },
       async ({ fence, signal }) => {
         await until(async () => {
-          await expire(name); // until a heartbeat comes too late
+          await expire(name); // repeated until the takeover wins against the heartbeat
           return (await acquireLease(database.pool, { name, holder: 'rui', ttlMs: 60_000 })).acquired;
         });
         await until(() => signal.aborted);

@@ -4,10 +4,10 @@ import type { Pool } from 'pg';
 import { ExpectedError } from '../cli/errors.ts';
 import type { Db, Tx } from '../postgres/pool.ts';
 
-/** What a holder shows at every commit: the lease and the token it was given. */
+/** A lease's name and fencing token, which the holder presents at every commit. */
 export type Fence = { readonly name: string; readonly token: bigint };
 
-/** Who holds a lease. Instants are the database's clock. */
+/** A lease's current holder. Times are from the database's clock. */
 export type LeaseHolder = {
   readonly name: string;
   readonly token: bigint;
@@ -19,7 +19,7 @@ export type LeaseHolder = {
 
 export type Acquired = { acquired: true; lease: LeaseHolder } | { acquired: false; heldBy: LeaseHolder };
 
-/** Someone else holds the lease: who, since when and until when. */
+/** Another process holds the lease. The message names the holder and the lease period. */
 export class LeaseHeldError extends ExpectedError {
   constructor(heldBy: LeaseHolder) {
     super(
@@ -31,7 +31,10 @@ export class LeaseHeldError extends ExpectedError {
   }
 }
 
-/** The fencing token is no longer the lease's: its holder was replaced or let go. Nothing may be committed under it. */
+/**
+ * The fencing token is no longer valid, because the lease was taken over or released. Nothing may be
+ * committed under it.
+ */
 export class FenceLostError extends ExpectedError {
   constructor(fence: Fence, found: string) {
     super(
@@ -49,21 +52,21 @@ const leaseColumns =
 
 const toHolder = <Row extends LeaseRow>(row: Row) => ({ ...row, token: BigInt(row.token) });
 
-/** A holder's name that no other run has and that tells the people on call where it runs. */
+/** Returns a unique holder name that includes the host and pid, so that operators can find the process. */
 export const holderName = (role: string): string =>
   `${role}@${hostname()}:${process.pid}:${randomBytes(3).toString('hex')}`;
 
 /**
- * Takes the lease when it is free, released or expired (by the database's clock); its token rises by one.
- * Refused: answers who holds it. A holder that calls again without letting go is refused like anyone else.
+ * Acquires the lease if it is free or expired (by the database's clock), and increments its token. Otherwise
+ * returns the current holder. It is not re-entrant: a second call by the holder is refused too.
  */
 export const acquireLease = async (
   db: Db,
   { name, holder, ttlMs }: { name: string; holder: string; ttlMs: number },
 ): Promise<Acquired> => {
   for (;;) {
-    // clock_timestamp(), not now(): the statement may have waited for a holder's commit, and the time that
-    // counts is the one after the wait. A live lease is not locked, which would make its heartbeat skip a beat.
+    // Uses clock_timestamp() instead of now(), since the statement may have waited for a holder's commit. A
+    // live lease is not locked, because that would make its holder skip a heartbeat.
     const taken = await db.query<LeaseRow>(
       `WITH free AS (
          SELECT FROM leases WHERE name = $1 AND (holder IS NULL OR expires_at <= clock_timestamp()) FOR UPDATE
@@ -95,7 +98,7 @@ export const readLease = async (db: Db, name: string): Promise<LeaseHolder | und
   return found.rows[0] && toHolder(found.rows[0]);
 };
 
-/** Whether somebody holds the lease now, by the database's clock. */
+/** Whether the lease is held and unexpired, by the database's clock. */
 export const isHeld = async (db: Db, name: string): Promise<boolean> => {
   const found = await db.query(
     'SELECT FROM leases WHERE name = $1 AND holder IS NOT NULL AND expires_at > clock_timestamp()',
@@ -104,7 +107,7 @@ export const isHeld = async (db: Db, name: string): Promise<boolean> => {
   return found.rowCount === 1;
 };
 
-/** Every lease that somebody holds, by name; `expired` ones wait to be replaced. */
+/** Lists all leases that have a holder, sorted by name, including expired ones. */
 export const listLeases = async (db: Db): Promise<(LeaseHolder & { expired: boolean })[]> => {
   const found = await db.query<LeaseRow & { expired: boolean }>(
     `SELECT ${leaseColumns}, expires_at <= clock_timestamp() AS expired FROM leases WHERE holder IS NOT NULL ORDER BY name`,
@@ -113,9 +116,9 @@ export const listLeases = async (db: Db): Promise<(LeaseHolder & { expired: bool
 };
 
 /**
- * Heartbeat. The holder's own commits do not hinder it. `busy`: another transaction is changing the lease; ask again.
- * `lost`: someone else took it, or it was released.
- * An expired lease that nobody took is renewed: no other holder can have existed in between.
+ * Extends a lease (the heartbeat). The holder's own commits do not block it. Returns `busy` if another
+ * transaction is changing the lease (retry), or `lost` if it was taken over or released. An expired lease
+ * that nobody took over is renewed, since there was no other holder in between.
  */
 export const renewLease = async (
   db: Db,
@@ -139,7 +142,10 @@ export const renewLease = async (
   return row?.mine ? 'busy' : 'lost';
 };
 
-/** Lets go, so that the next one need not wait for the expiry. False: it was not this token's any more. */
+/**
+ * Releases a lease, so that the next holder need not wait for expiry. Returns false if the token no longer
+ * holds it.
+ */
 export const releaseLease = async (db: Db, { name, token }: Fence): Promise<boolean> => {
   const released = await db.query(
     'UPDATE leases SET holder = NULL, expires_at = clock_timestamp() WHERE name = $1 AND token = $2 AND holder IS NOT NULL',
@@ -149,11 +155,11 @@ export const releaseLease = async (db: Db, { name, token }: Fence): Promise<bool
 };
 
 /**
- * To be called in the transaction of the commit: refuses it unless `token` is still the lease's. The row stays
- * locked until that transaction ends, so nobody can take the lease between the check and the commit. Several
- * commits of one holder may run side by side, and so may its heartbeat; a trigger makes any change of holder wait.
+ * Throws unless the fence's token still holds the lease. Call it in the commit's transaction. The row stays
+ * locked until that transaction ends, so nobody can take the lease between the check and the commit. The
+ * holder's other commits and heartbeat can run concurrently; a trigger blocks any change of holder.
  *
- * Expiry alone does not refuse: while the token is the same nobody else has held the lease.
+ * An expired lease still passes: if the token is unchanged, nobody else has held it.
  * @throws FenceLostError
  */
 export const assertFence = async (tx: Tx, fence: Fence): Promise<void> => {
@@ -176,17 +182,17 @@ export type WithLease = {
   pool: Pool;
   name: string;
   holder: string;
-  /** How long a dead holder keeps others out; a heartbeat goes out every third of it. */
+  /** How long a dead holder blocks others. A heartbeat is sent every third of this. */
   ttlMs: number;
-  /** Ends the work from outside; the lease is released all the same. */
+  /** Aborts the work. The lease is still released. */
   signal?: AbortSignal;
 };
 
 /**
- * Runs `work` under the lease, renews it in the background and lets go at the end. `signal` aborts with a
- * `FenceLostError` when the lease is lost, or when the database has not answered a heartbeat for `ttlMs`:
- * work that looks at it stops early. Safety does not depend on that: commits call `assertFence`.
- * @throws LeaseHeldError when someone else holds it
+ * Runs `work` under the lease, renews it in the background and releases it at the end. `signal` aborts with a
+ * `FenceLostError` if the lease is lost or no heartbeat has succeeded for `ttlMs`, so that the work can stop
+ * early. Safety does not depend on the signal: commits call `assertFence`.
+ * @throws LeaseHeldError if another process holds the lease
  */
 export const withLease = async <T>(
   { pool, name, holder, ttlMs, signal: outer }: WithLease,
@@ -217,12 +223,15 @@ export const withAcquiredLease = async <T>(
     return await work({ fence, signal: outer ? AbortSignal.any([outer, lost.signal]) : lost.signal });
   } finally {
     heartbeat.stop();
-    // A lease that cannot be released (database away) expires by itself: the work's own outcome counts more.
+    // Ignore a failed release, so that it does not hide the work's outcome. The lease expires by itself.
     await releaseLease(pool, fence).catch(() => false);
   }
 };
 
-/** Silence is measured on the process's monotonic clock, never compared with the database's. */
+/**
+ * Sends heartbeats. The time without a response is measured on the process's monotonic clock, never against
+ * the database's.
+ */
 const keepRenewing = (
   pool: Pool,
   fence: Fence,
@@ -243,7 +252,7 @@ const keepRenewing = (
       if (answer === 'lost') lost.abort(new FenceLostError(fence, 'the lease released or taken over'));
       else lastAnswer = askedAt;
     } catch {
-      // Unreachable for now: the next beat asks again, and silence beyond the lease's time aborts.
+      // The next heartbeat retries. If the outage outlasts the TTL, the work is aborted.
     } finally {
       asking = false;
     }

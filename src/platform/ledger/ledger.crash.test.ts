@@ -1,2 +1,2 @@
-// The same properties, with twenty times as many inputs.
+// Runs the ledger's property tests with twenty times as many inputs.
 import './ledger.pg.test.ts';

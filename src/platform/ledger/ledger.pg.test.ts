@@ -151,11 +151,11 @@ describe('an interval', () => {
       /found running \(run r1, token 1\)/,
     );
     await expire(zombie.name);
-    // Another lease: the zombie's token is still the last one of its own.
+    // Take over under a different lease, so the zombie's token is still the latest of its own lease.
     await inTx((tx) => start(tx, { id, fence: other, runId: 'r2' }));
     const late = inTx((tx) => markDone(tx, { id, fence: zombie, runId: 'r1', output: 1 }));
     await expect(late).rejects.toThrow(/found running \(run r2/);
-    // The same lease: its token has risen.
+    // Now the zombie's own lease is taken over, which increments its token.
     const next = await take(zombie.name);
     expect(next.token).toBe(2n);
     await expect(

@@ -4,7 +4,8 @@ import type { Db, Tx } from '../postgres/pool.ts';
 import { assertFence, type Fence } from './leases.ts';
 
 /**
- * The interval ledger: what a pipeline has done of a source, window by window. An interval moves only so:
+ * The interval ledger records which windows of a source a pipeline has processed. These are the only
+ * transitions:
  *
  * ```
  *            start            markDone
@@ -15,16 +16,16 @@ import { assertFence, type Fence } from './leases.ts';
  *    hole ◄───────── failed        failed for the last time, or skipped ──► hole ──refill──► planned
  * ```
  *
- * Every move but the operator's (`plan`, `skip`, `refill`) needs the fencing token of a lease, checked in the
- * same transaction. Windows of one source never overlap (a constraint of the database); where they leave a gap,
- * `findHoles` (queries.ts) shows it.
+ * Every transition except the operator's (`plan`, `skip`, `refill`) needs a lease's fencing token, checked in
+ * the same transaction. A database constraint keeps the windows of one source from overlapping; `findHoles`
+ * (queries.ts) reports gaps.
  */
 
 export type IntervalState = 'planned' | 'running' | 'done' | 'failed' | 'hole';
 
 export const intervalStates: readonly IntervalState[] = ['planned', 'running', 'done', 'failed', 'hole'];
 
-/** `[from, to)` */
+/** A half-open time range, `[from, to)`. */
 export type Window = { readonly from: Date; readonly to: Date };
 
 export type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
@@ -34,15 +35,15 @@ export type Interval = Window & {
   readonly pipeline: string;
   readonly source: string;
   readonly state: IntervalState;
-  /** Runs begun since it was planned or refilled. */
+  /** Number of runs started since the interval was planned or refilled. */
   readonly attempts: number;
   readonly maxAttempts: number;
   /** The last run and the lease it ran under. */
   readonly runId: string | null;
   readonly fence: Fence | null;
-  /** What the run read, so that a later one can tell whether the input has changed. */
+  /** Hash of the run's input, so that a later run can detect changes. */
   readonly inputHash: string | null;
-  /** What was committed: snapshot id, counts. */
+  /** The committed result, such as a snapshot id and counts. */
   readonly output: Json;
   /** The highest value of the source that the run has seen, in the source's own terms. */
   readonly watermark: string | null;
@@ -61,7 +62,7 @@ export type IntervalRow = Omit<Interval, 'fence'> & {
   readonly token: string | null;
 };
 
-/** Of the table, or a relation with its columns, that is named `i`. */
+/** Select list for an interval, from the table (or a relation with its columns) aliased as `i`. */
 export const intervalColumns = `i.id, i.pipeline, i.source, i.window_from AS "from", i.window_to AS "to", i.state, i.attempts,
   i.max_attempts AS "maxAttempts", i.run_id AS "runId", i.lease_name AS lease, i.fence AS token, i.input_hash AS "inputHash",
   i.output, i.watermark, i.error, i.planned_at AS "plannedAt", i.started_at AS "startedAt", i.finished_at AS "finishedAt"`;
@@ -72,9 +73,9 @@ export const toInterval = ({ lease, token, ...row }: IntervalRow): Interval => (
 });
 
 /**
- * Plans windows. Idempotent: a window that is there already, in whatever state, is left as it is. Answers every
- * window's interval, in the order given, and how many are new. Nothing is planned when one is refused.
- * @throws ExpectedError a window is empty, or overlaps a different window of the same source
+ * Plans windows, all or none. Idempotent: an existing window is left unchanged, whatever its state. Returns
+ * each window's interval, in the given order, and the number of new ones.
+ * @throws ExpectedError if a window is empty or overlaps a different window of the same source
  */
 export const plan = async (
   tx: Tx,
@@ -93,8 +94,8 @@ export const plan = async (
     bounds.map((window) => window.from),
     bounds.map((window) => window.to),
   ] as const;
-  // ON CONFLICT DO NOTHING covers the exclusion constraint too: an equal window is skipped, and so is an
-  // overlapping one, which the second statement then misses and the third one names.
+  // ON CONFLICT DO NOTHING also covers the exclusion constraint, so both equal and overlapping windows are
+  // skipped. An overlapping one is then missing from the second query, and `overlapError` reports it.
   const added = await tx.query<{ id: string }>(
     `WITH added AS (
        INSERT INTO intervals (pipeline, source, window_from, window_to, max_attempts)
@@ -137,9 +138,9 @@ const overlapError = async (
 };
 
 type Move = {
-  /** The states that allow it. */
+  /** The states from which the transition is allowed. */
   from: readonly IntervalState[];
-  /** The state after it, as SQL. */
+  /** The resulting state, as a SQL expression. */
   to: string;
   /** Columns to set besides the state: SQL with parameters from $3 on. */
   set: string;
@@ -150,8 +151,9 @@ type Move = {
 };
 
 /**
- * One statement: the interval's row and its history. `wanted` says in a refusal what was asked for.
- * @throws ExpectedError where the interval is not as the move needs it; nothing has changed then
+ * Applies a state transition and records it in the history, in one statement. `wanted` names the action in
+ * the error message.
+ * @throws ExpectedError if the interval's state does not allow it; nothing is changed
  */
 const move = async (
   tx: Tx,
@@ -194,9 +196,9 @@ const refusal = async (
   );
 };
 
-// A running interval is free again when the lease it ran under has gone to another token, was released, or has
-// expired. If its holder still lives and only its heartbeat is late, its commit finds the row in another run's
-// hands and is refused by `markDone`.
+// A running interval can be restarted if its lease was taken over, released or has expired. If the old holder
+// is alive and only its heartbeat was late, `markDone` rejects its commit, since the row belongs to another
+// run.
 const holderGone = `NOT EXISTS (SELECT FROM leases l WHERE l.name = i.lease_name AND l.token = i.fence
   AND l.holder IS NOT NULL AND l.expires_at > clock_timestamp())`;
 const startable = `(i.state IN ('planned', 'failed') OR ${holderGone}) AND i.attempts < i.max_attempts`;
@@ -236,7 +238,10 @@ export const takeOver = async (tx: Tx, run: Run): Promise<void> => {
   if (own.rowCount === 0) await start(tx, run);
 };
 
-/** A run that died (no report, no attempt left) would stay `running` for ever: it becomes a hole that is seen. */
+/**
+ * Marks intervals as holes if their run died and no attempts are left. They would otherwise stay `running`
+ * forever.
+ */
 export const abandonExhausted = async (
   tx: Tx,
   { pipeline, source }: { pipeline: string; source?: string },
@@ -259,8 +264,9 @@ const byThisRun = 'i.lease_name = $3 AND i.fence = $4 AND i.run_id = $5';
 export type Run = { id: string; fence: Fence; runId: string };
 
 /**
- * Records that the window is done, in the transaction that commits its data: both are there or neither.
- * @throws FenceLostError @throws ExpectedError the interval is not running in this run
+ * Marks the window as done, in the transaction that commits its data, so that both commit atomically.
+ * @throws FenceLostError
+ * @throws ExpectedError if this run is not running the interval
  */
 export const markDone = async (
   tx: Tx,
@@ -286,7 +292,7 @@ export const markFailed = async (
   { id, fence, runId, error: words }: Run & { error: string },
 ): Promise<Interval> => {
   await assertFence(tx, fence);
-  // Kept, and shown to whoever is on call; an engine's error quotes the value that it could not take.
+  // Masked, because it is stored and shown to operators, and an engine's error may quote a data value.
   const error = maskText(words);
   return move(tx, 'fail', id, {
     from: ['running'],
@@ -299,8 +305,8 @@ export const markFailed = async (
 };
 
 /**
- * Takes a done interval back, in the transaction that changes its data: to `planned`, when its source has
- * changed since, or to `hole`, when its data was rolled back. Its output stays in the history.
+ * Reopens a done interval, in the transaction that changes its data: as `planned` if its source has changed,
+ * or as `hole` if its data was rolled back. Its output stays in the history.
  * @throws FenceLostError @throws ExpectedError
  */
 export const reopen = async (

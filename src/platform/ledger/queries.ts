@@ -6,13 +6,13 @@ export type IntervalFilter = {
   pipeline?: string;
   source?: string;
   states?: readonly IntervalState[];
-  /** Of these runs. */
+  /** Only intervals whose last run is one of these. */
   runIds?: readonly string[];
-  /** Intervals that touch `[from, to)`. */
+  /** Only intervals that overlap `[from, to)`. */
   from?: Date;
   to?: Date;
   limit?: number;
-  /** The last id of the page before. */
+  /** Cursor: the last id of the previous page. */
   after?: string;
 };
 
@@ -47,8 +47,8 @@ export type Hole = Window & { pipeline: string; source: string; interval?: Inter
 export type HoleFilter = Pick<IntervalFilter, 'pipeline' | 'source' | 'from' | 'to'>;
 
 /**
- * What no interval covers of the sources that have any, whatever the intervals' states: between the first and the last
- * window of each source or, where given, from `from` to `to`.
+ * Finds the time ranges that no interval covers, in any state, for sources that have intervals. It searches
+ * between each source's first and last window, or from `from` to `to` if given.
  */
 export const findGaps = async (db: Db, { pipeline, source, from, to }: HoleFilter): Promise<Hole[]> => {
   const gaps = await db.query<{ pipeline: string; source: string; lo: Date; hi: Date }>(
@@ -63,7 +63,7 @@ export const findGaps = async (db: Db, { pipeline, source, from, to }: HoleFilte
   return gaps.rows.map((row) => ({ pipeline: row.pipeline, source: row.source, from: row.lo, to: row.hi }));
 };
 
-/** Everything that is missing of the sources: intervals in the state `hole`, and gaps (see `findGaps`). */
+/** Finds all missing windows: intervals in the state `hole`, and gaps (see `findGaps`). */
 export const findHoles = async (db: Db, filter: HoleFilter = {}): Promise<Hole[]> => {
   const holes = await findGaps(db, filter);
   for await (const interval of allIntervals(db, { ...filter, states: ['hole'] })) {
@@ -95,8 +95,8 @@ export async function* allIntervals(db: Db, filter: IntervalFilter): AsyncGenera
 }
 
 /**
- * How far a source is done without a break: the end of the last done window before the first one that is not
- * done or not planned, with that window's watermark. Undefined when the first window is not done.
+ * Returns the end and watermark of a source's last done window before the first gap or unfinished window.
+ * Returns undefined if the first window is not done.
  */
 export const frontier = async (
   db: Db,
@@ -115,7 +115,9 @@ export const frontier = async (
   return row && { to: row.window_to, watermark: row.watermark };
 };
 
-/** Where the newest window of a source ends, or the newest in a state. Undefined: there is none. */
+/**
+ * Returns the end of a source's newest window, optionally in a given state, or undefined if there is none.
+ */
 export const newestEnd = async (
   db: Db,
   { pipeline, source, state }: { pipeline: string; source: string; state?: IntervalState },
@@ -128,7 +130,7 @@ export const newestEnd = async (
   return rows[0]?.window_to;
 };
 
-/** A move of an interval. */
+/** One state transition of an interval. */
 export type HistoryEntry = {
   readonly at: Date;
   readonly from: IntervalState | null;
@@ -139,7 +141,7 @@ export type HistoryEntry = {
   readonly output: Json;
 };
 
-/** What happened to an interval, oldest first. */
+/** Returns an interval's state transitions, oldest first. */
 export const readHistory = async (db: Db, id: string): Promise<HistoryEntry[]> => {
   const { rows } = await db.query<HistoryEntry>(
     `SELECT at, from_state AS "from", to_state AS "to", run_id AS "runId", attempts, detail, output

@@ -2,7 +2,7 @@ import type { CliContext } from '../cli/context.ts';
 import { openCommandJobs } from '../jobs/command-jobs.ts';
 import { deliveryQueue, type OutboxDeps } from './outbox.ts';
 
-/** What one command posts messages with. */
+/** Opens the dependencies that a CLI command needs to post messages. */
 export const openCommandOutbox = async (
   context: Pick<CliContext, 'postgres' | 'config'>,
 ): Promise<OutboxDeps & { readonly close: () => Promise<void> }> => {

@@ -55,7 +55,7 @@ it("a silent receiver of one area delays no other area's webhook", async () => {
     );
   for (let count = 0; count < 30; count++) await post(`silent-${count}`, 'CRD01', silent.url);
 
-  // Longer than the test lasts: whoever waits for an attempt to end waits in vain.
+  // The timeout outlasts the test, so any delivery queued behind a hung attempt would never be sent.
   const webhooks = openWebhooks({
     secret: `whsec_${Buffer.from('a test secret of 24 byte').toString('base64')}`,
     allowPrivate: true,

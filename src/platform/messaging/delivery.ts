@@ -28,8 +28,9 @@ type Row = {
 };
 
 /**
- * One delivery: at least once, since an answer can be lost after the receiver has acted. What was delivered
- * is not sent again; what fails its last try is dead (`morta`) and waits for `lastro jobs redrive`.
+ * Delivers a message on one channel, at least once: the response can be lost after the receiver has acted. A
+ * delivery recorded as successful is not repeated. One that fails its last attempt is dead (`morta`) until
+ * `lastro jobs redrive`.
  */
 export const deliver = async (
   { db, log, clock, sendWebhook, sendToQueue, sqsUrl }: DeliveryDeps,

@@ -99,7 +99,7 @@ const testedSchema = z
     examples: [{ arrived: false, milliseconds: 1200, error: 'expected status 2xx, found 503' }],
   });
 
-/** What became of messages that go out by themselves, and sending them again. */
+/** Routes to inspect webhook and SQS deliveries, resend them, and test a receiver. */
 export const deliveryRoutes =
   ({ db, jobs, clock, sendWebhook }: DeliveryRoutesDeps): Routes =>
   (app) => {

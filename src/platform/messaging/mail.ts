@@ -11,7 +11,7 @@ import type { Tx } from '../postgres/pool.ts';
 import { sendExclusively } from './send-exclusively.ts';
 
 export type Mail = {
-  /** Names the message for ever, and is its Message-ID: a mailbox that gets it twice can tell. */
+  /** Permanent id of the e-mail, used as its Message-ID so that a mailbox can detect duplicates. */
   readonly id: string;
   readonly to: string;
   readonly subject: string;
@@ -28,7 +28,7 @@ export const mailQueue: Queue<{ mailId: string }> = {
   expireInSeconds: 120,
 };
 
-/** Writes a message to be sent, in the transaction that it tells of: it goes out after the commit, or never. */
+/** Stores and enqueues an e-mail in the caller's transaction, so that it is sent only if that commits. */
 export const planMail = async (
   jobs: Pick<Jobs, 'enqueue'>,
   tx: Tx,
@@ -56,9 +56,9 @@ export const mailFailpoints = ['mail-sent', 'mail-noted'] as const;
 type Row = { destinatario: string; assunto: string; corpo: string };
 
 /**
- * Sends one message. What was noted as sent is not sent again, and of twins one sends (`sendExclusively`). SMTP has no way to ask
- * whether a message arrived; a process that is killed between the server's answer and the note therefore sends it once
- * more, under the same Message-ID.
+ * Sends one e-mail, unless it is recorded as sent. `sendExclusively` keeps duplicate jobs from both sending.
+ * SMTP cannot confirm an earlier delivery, so if the process is killed between the server's response and the
+ * record, the e-mail is sent again with the same Message-ID.
  */
 export const deliverMail = async (
   { db, log, clock, send, reached }: MailDeps,
@@ -155,7 +155,7 @@ export const openMailer = ({
       withTransport((transport) =>
         transport.sendMail({
           from,
-          // One address as an object: a list hidden in the text would reach others.
+          // Passed as an object, so that a comma-separated list in the address cannot add recipients.
           to: { name: '', address: to },
           subject,
           text,

@@ -33,13 +33,16 @@ const read = async (after?: string, areas: string[] | null = null, limit = 100) 
   return { ids: page.messages.map((message) => (message as { id: string }).id), next: page.next };
 };
 
-/** What is committed is shown once no older transaction is open: also none of the tests beside this one. */
+/**
+ * Reads after all older transactions, including other tests', have ended. Committed messages are hidden until
+ * then.
+ */
 const readAll = async (...args: Parameters<typeof read>): ReturnType<typeof read> => {
   await transactionsOver(database.pool);
   return read(...args);
 };
 
-/** A transaction that a test opens, writes in and ends when it likes. */
+/** Opens a transaction that the test commits when it chooses. */
 const openTransaction = async (): Promise<AsyncDisposable & { tx: Tx; commit: () => Promise<void> }> => {
   const client = new pg.Client({ connectionString: database.url });
   await client.connect();
@@ -72,7 +75,7 @@ describe('messages after a cursor', () => {
     await post(late.tx, 'numbered-second');
     await late.commit();
 
-    // The second is committed and stays hidden: whoever read past it would step over the first.
+    // The second message is committed but stays hidden, since a cursor past it would skip the first.
     const before = await read();
     expect(before.ids).toEqual([]);
     await early.commit();

@@ -4,8 +4,9 @@ import { byArea, type Db, type Tx } from '../postgres/pool.ts';
 export type Channel = 'webhook' | 'sqs';
 
 /**
- * One delivery of one message. Those of one key (an order) go out one after the other, and those of one area's
- * receivers have a quarter of a worker's places (`workOnOrders`): receivers that don't answer are its own affair.
+ * Queue of message deliveries. Deliveries with the same key (an order) run in sequence. Each area gets at
+ * most a quarter of a worker's slots (`workOnOrders`), so its unresponsive receivers do not delay other
+ * areas.
  */
 export const deliveryQueue: Queue<{ messageId: string; channel: Channel }> = {
   name: 'delivery',
@@ -19,14 +20,15 @@ export const deliveryQueue: Queue<{ messageId: string; channel: Channel }> = {
 
 export type OutboxDeps = {
   jobs: Pick<Jobs, 'enqueue'>;
-  /** Queue of another team's system that gets every message; absent: none. */
+  /** URL of another team's SQS queue that receives every message, if there is one. */
   sqsUrl?: string | undefined;
 };
 
 export type Deliveries = { messageId: string; orderKey: string; callbackUrl: string | null };
 
 /**
- * Plans a stored message's deliveries, in the transaction that stored it. Readers who pull need none of this.
+ * Enqueues a stored message's webhook and SQS deliveries, in the transaction that stored it. Clients that
+ * poll need no delivery.
  */
 export const planDeliveries = async (
   { jobs, sqsUrl }: OutboxDeps,
@@ -51,25 +53,26 @@ type PlannedDelivery = {
   messageId: string;
   channel: Channel;
   target: string;
-  /** Deliveries of one key go out one after the other: a later one waits until an earlier one has arrived or is dead. */
+  /** Ordering key. A delivery waits until earlier ones with the same key have succeeded or are dead. */
   key: string;
   areaId: string | null;
 };
 
-/** The job of a delivery that is `pendente`. */
+/** Enqueues the job for a pending delivery. */
 export const enqueueDelivery = (
   jobs: Pick<Jobs, 'enqueue'>,
   tx: Tx,
   { messageId, channel, target, key, areaId }: PlannedDelivery,
 ): Promise<void> => {
-  // One queue of another team gets the messages of all areas.
+  // SQS deliveries form one group, since a single queue receives the messages of all areas.
   const group = channel === 'sqs' ? 'sqs' : (areaId ?? new URL(target).host);
   return jobs.enqueue(tx, deliveryQueue, { messageId, channel }, { key, group });
 };
 
 /**
- * Stores a message and plans its deliveries, in the transaction of what it tells of. `orderKey` is what it is about,
- * an order or a report: deliveries about one thing go out in order. Without an area nobody can pull it.
+ * Stores a message and plans its deliveries, in the transaction of the event that it reports. `orderKey`
+ * identifies its order or report; deliveries with the same key are sent in order. A message without an area
+ * cannot be polled.
  */
 export const postMessage = async (
   deps: OutboxDeps,
@@ -102,19 +105,22 @@ const startCursor = '0-0';
 
 const largest = 2n ** 63n - 1n;
 
-/** Whether a text is a cursor that `readMessages` can have given. */
+/** Whether a string is a well-formed `readMessages` cursor. */
 export const isMessageCursor = (text: string): boolean => {
   const numbers = /^(\d{1,19})-(\d{1,19})$/.exec(text)?.slice(1) ?? [];
   return numbers.length === 2 && numbers.every((number) => BigInt(number) <= largest);
 };
 
-/** A page ends with the message that takes it over this: a thousand large ones would be more than a text can hold. */
+/**
+ * A page ends with the message that exceeds this size. A thousand large messages would exceed the max string
+ * length.
+ */
 const pageBytes = 8 * 1_024 * 1_024;
 
 /**
- * Messages after a cursor, in an order that no later commit can change: only those of transactions older than
- * every open one are shown, so a reader that keeps the last cursor misses nothing. A page may have fewer than `limit`
- * though there are more: the reader goes on until one has none.
+ * Reads messages after a cursor, in an order that no later commit can change. Only messages of transactions
+ * older than every open one are returned, so a reader that keeps its cursor misses none. A page may be
+ * shorter than `limit` although more exist: read until a page is empty.
  */
 export const readMessages = async (
   db: Db,
@@ -130,7 +136,8 @@ export const readMessages = async (
      WHERE ${inArea} AND transacao < transacoes_encerradas() AND (transacao, sequencia) > ($1::bigint, $2::bigint)
      ORDER BY transacao, sequencia LIMIT $3`;
   const { rows } = await db.query<{ corpo: string; transacao: string; sequencia: string }>(
-    // Ordered by the table's columns: a bare name would mean the answer's, which are text and sort as such.
+    // ORDER BY uses qualified names, since bare ones would refer to the output columns, which are cast to
+    // text.
     `SELECT corpo, transacao::text, sequencia::text FROM (
        SELECT *, sum(octet_length(corpo)) OVER (ORDER BY transacao, sequencia) - octet_length(corpo) AS antes
        FROM (${byArea(areas, 4, oldest)}) n

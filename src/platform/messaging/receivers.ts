@@ -11,14 +11,14 @@ export const deliveryState = z
   .enum(['pending', 'delivered', 'dead'])
   .describe('dead: all retries failed; it must be resent manually.');
 
-/** As the tables have them. */
+/** The values that the database stores for each delivery state. */
 const states = { pending: 'pendente', delivered: 'entregue', dead: 'morta' } as const;
 
-/** Who gets messages of an area, and how that goes. */
+/** A receiver of an area's messages, with its delivery status. */
 export const receiverSchema = z.object({
   channel,
   target: z.string(),
-  /** null: of no area, such as a report's. */
+  /** Null for messages that belong to no area, such as a report's. */
   areaId: z.string().nullable(),
   pending: z.int(),
   dead: z.int(),
@@ -29,10 +29,13 @@ export type Receiver = z.output<typeof receiverSchema>;
 const utcText = (instant: string): string =>
   `to_char(${instant} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
 
-/** Of receivers that got nothing among so many messages, and wait for nothing, nobody asks. */
+/**
+ * Number of recent messages to scan for receivers. Other receivers are listed only if they have undelivered
+ * messages.
+ */
 const maxMessages = 10_000;
 
-/** The receivers of the newest messages, and all with something that did not arrive; those with dead deliveries first. */
+/** Lists the receivers of recent or undelivered messages, those with the most dead deliveries first. */
 export const listReceivers = async (db: Db, areas: readonly string[] | null): Promise<Receiver[]> => {
   const { rows } = await db.query<Receiver>(
     `SELECT canal AS channel, destino AS target, area_id AS "areaId",
@@ -69,12 +72,15 @@ type DeliveryFilter = {
   areas: readonly string[] | null;
   target?: string | undefined;
   state?: Delivery['state'] | undefined;
-  /** The `next` of the page before. */
+  /** Cursor: the `next` value of the previous page. */
   after?: string | undefined;
   limit: number;
 };
 
-/** Whether a text is a `next` that `listDeliveries` can have given: a message's place, and the channel, as it may have two. */
+/**
+ * Whether a string is a well-formed `listDeliveries` cursor: a message cursor plus the channel, since a
+ * message may have two.
+ */
 export const isDeliveryCursor = (text: string): boolean =>
   isMessageCursor(/^(.+)-(?:webhook|sqs)$/.exec(text)?.[1] ?? '');
 
@@ -85,8 +91,9 @@ export const listDeliveries = async (
 ): Promise<{ items: Delivery[]; next: string | null }> => {
   const [transaction = null, sequence = null, afterChannel = null] = after?.split('-') ?? [];
   const { rows } = await db.query<Delivery & { place: string }>(
-    // Few deliveries are under way or dead, and an index has just those where the statement itself says so. The place in
-    // the list is told twice: an index finds the message, and no index has the channel beside it.
+    // The literal `<> 'entregue'` lets PostgreSQL use the partial index of pending and dead deliveries. The
+    // cursor is compared twice: once without the channel, which no index includes, so that an index can find
+    // the message.
     `SELECT mensagem_id AS "messageId", canal AS channel, destino AS target, envelope_id AS "orderKey", area_id AS "areaId",
        tipo AS type, CASE status_entrega WHEN 'pendente' THEN 'pending' WHEN 'morta' THEN 'dead' ELSE 'delivered' END AS state,
        tentativas AS attempts, ultimo_erro AS "lastError", ${utcText('data_criacao')} AS "createdAt",
@@ -109,7 +116,7 @@ export const listDeliveries = async (
 type Resending = {
   areas: readonly string[] | null;
   target: string;
-  /** Default: all that are dead. */
+  /** The message to resend. Default: all dead deliveries. */
   messageId?: string | undefined;
   by: string;
   at: Date;
@@ -117,8 +124,8 @@ type Resending = {
 };
 
 /**
- * Has deliveries done again: one, whatever became of it, or a receiver's dead ones. Answers how many. Receivers tell
- * repetitions by the message's id, as always.
+ * Resends one message, whatever its state, or all of a receiver's dead deliveries. Returns the count.
+ * Receivers de-duplicate by message id, as usual.
  */
 export const resendDeliveries = (
   { db, jobs }: { db: Pool; jobs: Pick<Jobs, 'enqueue'> },
@@ -132,7 +139,8 @@ export const resendDeliveries = (
        RETURNING e.mensagem_id AS "messageId", e.canal AS channel, m.area_id AS "areaId"`,
       [target, areas, messageId ?? null],
     );
-    // A key of its own: under that of its order it would wait for the next try of those before it, or of itself.
+    // Each gets a new ordering key. Under its order's key it would wait for pending retries of earlier
+    // deliveries, or its own.
     for (const delivery of rows)
       await enqueueDelivery(jobs, tx, { ...delivery, target, key: `${delivery.messageId}:${requestId}` });
     if (rows.length > 0)

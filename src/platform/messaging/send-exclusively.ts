@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { holderName, withLease } from '../ledger/leases.ts';
 
-/** How long the message of a process that died waits for the next one. */
+/** Lease TTL: how long a message waits for another sender if its process dies. */
 const ttlMs = 15_000;
 
 /**
@@ -16,6 +16,6 @@ export const sendExclusively = async (
 ): Promise<void> => {
   const name = `message/${messageId}`;
   await withLease({ pool, name, holder: holderName('message'), ttlMs }, send);
-  // Nobody asks for it again, and there are many messages.
+  // Delete the lease's row, since it is not needed again and there is one per message.
   await pool.query('DELETE FROM leases WHERE name = $1 AND holder IS NULL', [name]);
 };

@@ -4,16 +4,19 @@ import { type HttpClient, openHttpClients } from '../connections/http-client.ts'
 import { openMailer, type SendMail } from './mail.ts';
 import { openWebhooks, type SendWebhook, webhookPolicy } from './webhooks.ts';
 
-/** The ways out of a process. */
+/** A process's outbound channels: e-mail, webhooks and alerts. */
 export type Senders = {
-  /** undefined: SMTP_URL names no server. */
+  /** Undefined if SMTP_URL is not set. */
   readonly sendMail: SendMail | undefined;
   readonly sendWebhook: SendWebhook;
   /** Requests of alert channels: Slack, Teams, Twilio. */
   readonly sendAlert: HttpClient['send'];
 };
 
-/** Opens the ways out, once for a process: receivers that don't answer are remembered for all who send. */
+/**
+ * Opens the outbound channels. Call it once per process, so that all senders share the record of unresponsive
+ * receivers.
+ */
 export const openSenders = (
   config: Config,
   { webhookSecret, clock }: { webhookSecret: string; clock: () => Date },

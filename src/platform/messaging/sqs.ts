@@ -5,8 +5,8 @@ import type { SendToQueue } from './delivery.ts';
 import type { DeliveredMessage } from './webhooks.ts';
 
 /**
- * The most that one SQS message took until 2025 and that every queue still takes. The attributes count as well:
- * one kibibyte is more than ours need.
+ * SQS's size limit until 2025, which every queue still accepts, minus 1 KiB for our attributes, which count
+ * towards it.
  */
 const limitBytes = 262_144 - 1_024;
 
@@ -34,7 +34,7 @@ export const openSqs = ({
       client ??= new sqs.SQSClient({
         region,
         endpoint,
-        // A job may take two minutes: a queue that hangs must give up before, so that its reason is on record.
+        // Give up before the job's two-minute expiry, so that the error of a hung request is recorded.
         maxAttempts: 2,
         requestHandler: awsRequests({ connectionTimeout: 5_000, requestTimeout: 20_000 }),
       });

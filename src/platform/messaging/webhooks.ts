@@ -12,14 +12,14 @@ import { PermanentJobError } from '../jobs/jobs.ts';
 export type SendWebhook = (url: string, message: DeliveredMessage) => Promise<void>;
 
 /**
- * Whether an address is one of the public Internet. Everything else (loopback, private, link-local with the
- * cloud's metadata service, mapped IPv4 in IPv6) would let a caller make us talk to our own network.
+ * Whether an IP address is on the public Internet. Any other (loopback, private, link-local such as a cloud's
+ * metadata service, or their IPv4-mapped forms) would allow server-side request forgery.
  */
 export const isPublicAddress = (address: string): boolean => {
   if (!ipaddr.isValid(address)) return false;
   const parsed = ipaddr.process(address);
   if (parsed.range() !== 'unicast') return false;
-  // All that is handed out of IPv6 is in 2000::/3 (IANA); outside are old forms that stand for IPv4 addresses.
+  // All allocated public IPv6 is in 2000::/3 (IANA). Outside it are legacy forms that embed IPv4 addresses.
   return !(parsed instanceof ipaddr.IPv6) || parsed.match(globalUnicast);
 };
 
@@ -27,7 +27,7 @@ const globalUnicast = ipaddr.IPv6.parseCIDR('2000::/3');
 
 /** Where webhooks may go beside the public Internet. */
 export type WebhookPolicy = {
-  /** Any address, over http too: development only. */
+  /** Allows any address, also over http. For development only. */
   readonly allowPrivate: boolean;
   readonly allowedNetworks?: readonly string[] | undefined;
   /** Receivers that the operator listed, with their own secrets and credentials. */
@@ -46,7 +46,10 @@ export const webhookPolicy = (
 const isAllowedAddress = (address: string, { allowedNetworks = [] }: WebhookPolicy): boolean =>
   isPublicAddress(address) || isInNetworks(address, allowedNetworks);
 
-/** What is wrong with a callback address, before any connection; undefined if nothing is. */
+/**
+ * Checks a callback URL without connecting. Returns the reason for rejecting it, or undefined if it is
+ * allowed.
+ */
 export const callbackProblem = (address: string, policy: WebhookPolicy): string | undefined => {
   if (!URL.canParse(address)) return 'expected an absolute URL';
   const url = new URL(address);
@@ -73,20 +76,23 @@ export const signersOf = ({ signingSecrets }: WebhookReceiver): Webhook[] | unde
     throw new ConnectionError('credentials', 'signingSecrets: expected whsec_ with 24 to 64 bytes in base64');
   });
 
-/** Attempts in a row without an answer after which a receiver is left alone for a while, and for how long. */
+/**
+ * Circuit breaker settings: consecutive unanswered attempts before a receiver is paused, and the first and
+ * longest pause.
+ */
 const silent = { attempts: 3, pauseMs: 10_000, longestPauseMs: 300_000 };
 
-/** More receivers than this are not remembered. */
+/** Max unresponsive receivers to track. */
 const maxUnresponsive = 10_000;
 
 /**
- * Remembers receivers that don't answer. Each attempt at one costs its whole time limit; with a hundred messages for
- * it, the others of its area would wait for all of them. After each pause one attempt finds out whether it is back.
+ * A circuit breaker for unresponsive receivers. Each attempt at one takes the full timeout, so its backlog
+ * would delay the area's other receivers. After each pause, one attempt probes whether it has recovered.
  */
 const openSilence = (clock: () => Date) => {
   const receivers = new Map<string, { attempts: number; until: number }>();
   return {
-    /** @throws Error while the receiver is left alone */
+    /** Checks that an attempt is allowed. @throws Error while the receiver is paused */
     check: (origin: string): void => {
       const found = receivers.get(origin);
       if (!found || found.attempts < silent.attempts) return;
@@ -95,7 +101,7 @@ const openSilence = (clock: () => Date) => {
         throw new Error(
           `${origin} did not respond ${found.attempts} times in a row; the next attempt is after ${new Date(found.until).toISOString()}`,
         );
-      // The others go on waiting while this one tries.
+      // Extend the pause for other deliveries while this one probes.
       found.until = now + silent.pauseMs;
     },
     answered: (origin: string): void => void receivers.delete(origin),
@@ -112,8 +118,8 @@ const openSilence = (clock: () => Date) => {
 
 /**
  * Sends signed webhooks (Standard Webhooks: `webhook-id`, `webhook-timestamp`, `webhook-signature`).
- * Redirects are not followed. Answers other than 2xx are failures; 410 means that nobody wants it any more.
- * @param timeoutMs for the whole attempt, from the look-up of the name to the status of the answer
+ * Redirects are not followed. Any status but 2xx is a failure, and 410 is permanent.
+ * @param timeoutMs for the whole attempt, from the DNS lookup to the response status
  */
 export const openWebhooks = ({
   secret,
@@ -121,7 +127,7 @@ export const openWebhooks = ({
   clock,
   ...policy
 }: WebhookPolicy & {
-  /** Signs for receivers that have no secret of their own. */
+  /** The shared signing secret, for receivers that have none of their own. */
   secret: string;
   timeoutMs?: number;
   clock: () => Date;

@@ -1,9 +1,9 @@
 import type { Db } from './pool.ts';
 
-/** Rows that one statement takes: a long table is cleaned over many short transactions. */
+/** Max rows per statement, so that a large table is cleaned in many short transactions. */
 export const batch = 1_000;
 
-/** Repeats a DELETE of at most `batch` rows until it finds no more. Answers how many it removed. */
+/** Repeats a DELETE of at most `batch` rows until none are left. Returns the number of rows removed. */
 export const removeBatches = async (db: Db, sql: string, ...values: unknown[]): Promise<number> => {
   let removed = 0;
   for (;;) {

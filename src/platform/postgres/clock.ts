@@ -1,18 +1,17 @@
 import type { Db } from './pool.ts';
 
-/** How long an answer may take that is used: it tells the time only within half of that. */
+/** Max round-trip time of a usable clock sample, whose error is up to half of it. */
 const longestMs = 1_000;
 
 /**
- * The database's time, for everything that can't be undone: of several machines one may have a wrong clock, and would
- * end orders whose time limit is days away. It is asked once a minute; between, the machine's steady clock counts, which
- * nobody can set. That one stands still while a machine sleeps: where the two clocks of the machine have moved apart, the
- * database is asked at once.
+ * A clock synchronised with the database, for irreversible steps: a machine with a wrong clock could
+ * otherwise expire orders days early. It syncs once a minute and uses the monotonic clock in between. That
+ * clock stops while a machine sleeps, so it syncs at once if the wall and monotonic clocks drift apart.
  */
 export const openDatabaseClock = async (db: Db): Promise<{ now: () => Date; close: () => void }> => {
   const ownOffset = (): number => Date.now() - performance.now();
   let own = ownOffset();
-  /** The database's time when this process's steady clock was at 0, in milliseconds. */
+  /** The database's time at the zero point of this process's monotonic clock, in milliseconds. */
   let start: number | undefined;
   const ask = async (): Promise<void> => {
     own = ownOffset();

@@ -12,7 +12,9 @@ beforeAll(async () => {
 beforeEach(() => database.pool.query('TRUNCATE numeros'));
 afterAll(() => database.drop());
 
-/** Stores numbers and answers their tens; `batches` keeps which went together. */
+/**
+ * A batched function that inserts numbers and returns each times ten. It records its batches in `batches`.
+ */
 const storing = (batches: number[][]) =>
   batched(async (db: Pool, numbers: readonly number[]) => {
     batches.push([...numbers]);

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import pg from 'pg';
 
-/** Work on many items in one transaction. It answers each of them, in their order. */
+/** Processes many items in one transaction, and returns one result per item, in order. */
 type Work<Deps, Item, Answer> = (deps: Deps, items: readonly Item[]) => Promise<readonly Answer[]>;
 
 type Waiting<Item, Answer> = {
@@ -10,22 +10,22 @@ type Waiting<Item, Answer> = {
   reject: (reason: unknown) => void;
 };
 
-/** Larger batches save little more, and their first item waits for the last. */
+/** Max batch size. Larger batches save little more, and delay their first item. */
 const maxItems = 64;
 
 /**
- * Makes a function over one item of work over many: calls that come while an earlier batch runs go together in
- * the next, and one that comes alone goes at once. Most of what a small transaction costs is not its rows, but
- * round trips, the start of its plans and its commit.
+ * Turns a batch function into a single-item function. Calls made while a batch runs form the next batch, and
+ * a lone call runs at once. This helps because a small transaction's cost is mostly round trips, plan
+ * start-up and the commit.
  *
- * The items of a batch commit together or not at all. Where PostgreSQL refuses a batch, each of its items goes
- * alone, so that none fails for another. Where the connection is lost, all of them fail: whether they were
- * committed is not known, and only the callers know how to find out.
+ * A batch commits atomically. If PostgreSQL rejects it, each item is retried alone, so that no item fails
+ * because of another. If the connection is lost, all items fail: they may have committed, and only the
+ * callers can find out.
  */
 export const batched = <Deps extends object, Item, Answer>(
   work: Work<Deps, Item, Answer>,
 ): ((deps: Deps, item: Item) => Promise<Answer>) => {
-  // What has the same dependencies goes together; a process, or a test, may have several databases.
+  // Calls are batched per `deps` object, since a process or test may have several databases.
   const gatherers = new WeakMap<Deps, (item: Item) => Promise<Answer>>();
   return (deps, item) => {
     const gather = gatherers.get(deps) ?? gathering(deps, work);
@@ -38,7 +38,7 @@ const gathering = <Deps, Item, Answer>(deps: Deps, work: Work<Deps, Item, Answer
   const waiting: Waiting<Item, Answer>[] = [];
   let running = false;
   const run = async (): Promise<void> => {
-    // What comes in the same turn of the event loop comes along: a fetch brings many jobs at once.
+    // Wait one event-loop tick to collect simultaneous calls, such as the jobs of one fetch.
     await nextTurn();
     while (waiting.length > 0) await runBatch(deps, work, waiting.splice(0, maxItems));
     running = false;
@@ -70,21 +70,22 @@ const runBatch = async <Deps, Item, Answer>(
     await answerAll(batch);
   } catch (error) {
     if (batch.length === 1 || !isRefusal(error)) for (const { reject } of batch) reject(error);
-    // Not waited for: one that has to wait for a lock must not hold up the next batch.
+    // Not awaited, so that an item waiting for a lock does not delay the next batch.
     else for (const one of batch) answerAll([one]).catch(one.reject);
   }
 };
 
 /**
- * PostgreSQL said no, so nothing was committed. Class 57 is its own end, which may come right after a commit; where
- * nothing can be written (25006), nothing can be written alone.
+ * Whether PostgreSQL rejected the batch, so that nothing was committed and items can be retried. Excludes
+ * class 57 (such as a shutdown), which may follow a commit, and 25006 (read-only), where retries would fail
+ * too.
  */
 const isRefusal = (error: unknown): boolean =>
   error instanceof pg.DatabaseError && error.code !== undefined && !/^(57|25006)/.test(error.code);
 
 /**
- * For the start of a statement over several items: how long it waits for the lock of a row, which someone may
- * hold for long. Alone, an item waits as long as the server lets it.
+ * Returns the `lock_timeout` for a batch, so that one locked row cannot stall several items. For a single
+ * item it is null, and the server's setting applies.
  */
 export const batchLockTimeout = (items: readonly unknown[]): string | null =>
   items.length > 1 ? '1s' : null;

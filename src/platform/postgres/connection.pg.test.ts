@@ -76,7 +76,7 @@ describe('a database that takes no writes', () => {
     const pool = open({ max: 1 });
     await checkWritable(pool);
     const name = new URL(database.url).pathname.slice(1);
-    // As a connection that leads to a reader since a failover: it answers, and refuses each write.
+    // Simulates a connection to a replica after a failover: it responds, but rejects every write.
     await pool.query('SET default_transaction_read_only = on');
     expect(isDatabaseUnavailable(await failureOf(checkWritable(pool)))).toBe(true);
     const insert = () => transaction(pool, (tx) => tx.query('CREATE TABLE IF NOT EXISTS written (at int)'));
@@ -108,7 +108,7 @@ describe('a password', () => {
       transaction(pool, async (tx) => (await tx.query('SELECT current_user AS me')).rows);
     expect(await whoAmI()).toEqual([{ me: role }]);
     await database.pool.query(`ALTER ROLE ${role} PASSWORD 'second'`);
-    // Two at once need a second connection, with the password of now.
+    // Two concurrent transactions need a second connection, which must use the current password.
     expect(isDatabaseUnavailable(await failureOf(Promise.all([whoAmI(), whoAmI()])))).toBe(true);
     await writeFile(file, 'second\n');
     expect(await Promise.all([whoAmI(), whoAmI()])).toEqual([[{ me: role }], [{ me: role }]]);

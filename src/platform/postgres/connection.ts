@@ -24,9 +24,9 @@ export const isReadOnlyError = (error: unknown): error is Error =>
   error instanceof Error && codeOf(error) === readOnlyCode;
 
 /**
- * Asked once for each connection. The server's own limits for a silent client are two hours: a worker whose machine is
- * lost would hold the rows and advisory locks of its transactions as long. The other settings are PostgreSQL's defaults,
- * on which the driver and the SQL rely, and which an operator may have changed for the database or the role.
+ * Runs once per connection. It shortens TCP keepalive from two hours, for which a worker on a lost machine
+ * would keep its row and advisory locks. The other settings restore PostgreSQL's defaults, which the driver
+ * and the SQL rely on and an operator may have changed for the database or role.
  */
 const openingSql = `
   SELECT current_setting('transaction_read_only') = 'on' AS read_only,
@@ -41,20 +41,21 @@ const openingSql = `
     set_config('statement_timeout', coalesce($1, current_setting('statement_timeout')), false)`;
 
 export type ConnectionLimits = {
-  /** How long the server works on one statement at most; default: as the server is set. */
+  /** Statement timeout in seconds. Default: the server's setting. */
   statementSeconds?: number;
   /**
    * How long a connection may wait without receiving a byte before the server is asked whether it is lost. Default: 5
    * s.
    */
   idleCheckMs?: number;
-  /** The database is not Lastro's own: its time zone applies, instead of UTC. */
+  /** Keeps the database's time zone instead of setting UTC. For databases that are not Lastro's own. */
   keepTimeZone?: boolean;
 };
 
 /**
- * How every pool connects: in limited time, never to a reader, and so that no statement waits for a server that is
- * gone. `passwordfrom` in the address names where the password is read anew for each connection (`password.ts`).
+ * Connection options for every pool: a connect timeout, rejection of read-only servers, and detection of lost
+ * connections. `passwordfrom` in the URL names a source from which the password is reread for each connection
+ * (`password.ts`).
  */
 export const connectionOptions = (
   url: string,
@@ -87,8 +88,8 @@ export const connectionOptions = (
 };
 
 /**
- * Rejects where the database does not answer, takes no writes, or is none of ours. Also asked on connections that are
- * open already: a database can be set to read-only under them.
+ * Throws if the database is unreachable, read-only, or lacks Lastro's tables. It is also needed on open
+ * connections, since a database can become read-only after they connect.
  */
 export const checkWritable = async (db: Pick<pg.Pool, 'query'>): Promise<void> => {
   const { rows } = await db.query<{ read_only: boolean }>(
@@ -97,12 +98,13 @@ export const checkWritable = async (db: Pick<pg.Pool, 'query'>): Promise<void> =
   if (rows[0]?.read_only) throw readOnlyError();
 };
 
-// Class 08 connection, 53 resources, 57 stopped by an operator, a time limit or a shutdown; 25006 read-only; 28 and 3D000
-// while a password is rotated or a copy is put in place; 55P03 a lock that was not had in time (PostgreSQL, appendix A).
+// Error codes that mean the database is unavailable (PostgreSQL, appendix A): classes 08 (connection), 53
+// (resources) and 57 (operator, timeout or shutdown); 25006 (read-only); 28 and 3D000 (during a password
+// rotation or restore); 55P03 (lock timeout).
 const awayCodes =
   /^(08...|53...|57...|25006|28...|3D000|55P03|ECONNREFUSED|ECONNRESET|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN|ETIMEDOUT|EPIPE)$/;
 
-/** What the driver says of connections that were cut or not had, without a code. */
+/** The driver's messages for lost or failed connections, which have no error code. */
 const awayWords =
   /^(Connection terminated|Client (has encountered a connection error|was closed)|timeout exceeded when trying to connect|timeout expired)/;
 

@@ -35,7 +35,7 @@ export const copyInto = async (
   try {
     for await (const block of text) await step((done) => copy.write(block, done));
   } catch (error) {
-    // The server logs this message, so it is not the error's own, which may quote a row.
+    // Abort with a generic message, since the server logs it and the original error may quote a row.
     await step(() => copy.destroy(new Error('the rows could not be read'))).catch(() => {});
     throw error;
   }

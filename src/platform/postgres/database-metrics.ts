@@ -4,10 +4,13 @@ import { Gauge } from 'prom-client';
 import { addressOf, openPool } from './pool.ts';
 import { type GaugeDeps, queriedGauge } from './queried-gauge.ts';
 
-/** How long the database may take to say that it is there. */
+/** Timeout of the database liveness probe. */
 const longestMs = 3_000;
 
-/** Metrics themselves ask the database, all at once: only who waits longer than these samples lacks a connection. */
+/**
+ * Sampling of the pool's wait queue. The minimum is reported, since a metrics scrape itself causes a brief
+ * burst of queries.
+ */
 const waits = { everyMs: 1_000, samples: 5 };
 
 const answers = (pool: pg.Pool): Promise<boolean> => {
@@ -15,7 +18,10 @@ const answers = (pool: pg.Pool): Promise<boolean> => {
   return Promise.race([pool.query('SELECT 1').then(() => true), late]).catch(() => false);
 };
 
-/** Metrics of a process's connections, and of whether the database is there at all, until `close`. */
+/**
+ * Registers gauges for database reachability and the process's connections. Returns a function that stops the
+ * sampling.
+ */
 export const watchDatabase = (
   deps: GaugeDeps & { readonly db: pg.Pool; readonly service?: string },
 ): (() => Promise<void>) => {
@@ -54,7 +60,7 @@ export const watchDatabase = (
       name: 'lastro_database_oldest_transaction_seconds',
       help: 'Age of the oldest open write transaction. Later messages and audit seals are delayed until it ends.',
     },
-    // Of other roles it is seen with pg_monitor alone.
+    // Transactions of other roles are visible only with `pg_monitor`.
     `SELECT coalesce(max(extract(epoch FROM now() - xact_start)), 0)::float AS value
      FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND datname = current_database()`,
   );

@@ -27,13 +27,16 @@ import { chooseLauncher, programEnv } from './embedded-binaries.ts';
 
 const run = promisify(execFile);
 
-/** The files of one embedded PostgreSQL, all under one folder, so that its first making can be one rename. */
+/**
+ * The files of one embedded PostgreSQL. They share one folder, so that it can be created atomically by a
+ * rename.
+ */
 export type Cluster = {
   readonly folder: string;
   readonly data: string;
   readonly log: string;
   readonly binaries: PostgresBinaries;
-  /** false for tests only: a power cut may lose everything. */
+  /** Whether writes are flushed to disk. False only in tests, since a power cut may then lose everything. */
   readonly durable: boolean;
 };
 
@@ -54,8 +57,8 @@ const readIfThere = (path: string): Promise<string | undefined> =>
   });
 
 /**
- * Makes the cluster where there is none, and checks that an existing one fits these binaries.
- * @throws ExpectedError for another PostgreSQL version's data, another user's folder, or a disk that is full.
+ * Creates the cluster if it is missing, and checks that an existing one matches these binaries.
+ * @throws ExpectedError for another PostgreSQL version's data, another user's folder, or a full disk
  */
 export const prepareCluster = async (target: Cluster, log: (line: string) => void): Promise<void> => {
   const home = join(target.folder, '..');
@@ -95,9 +98,9 @@ const wrongVersion = (folder: string, found: string, own: string): ExpectedError
 const leftAside = /^postgres\.new-(\d+)$/;
 
 /**
- * Makes the folder of an embedded PostgreSQL in a home: aside, and renamed when it is whole. So a kill or a full disk
- * half-way leaves nothing that looks like a database, and of two processes that do it at once one wins. What was left by
- * killed ones is removed before.
+ * Creates an embedded PostgreSQL's folder under a temporary name and renames it when complete. A kill or full
+ * disk thus leaves no partial database, and only one of two concurrent processes wins. Leftovers of killed
+ * processes are removed first.
  */
 export const makeDatabaseFolder = async <T>(
   home: string,
@@ -151,7 +154,7 @@ const explain = (error: unknown, home: string): unknown => {
   return startFailure(text, home);
 };
 
-/** What a failed start means to the person at the terminal, from what PostgreSQL wrote. */
+/** Converts PostgreSQL's output from a failed start into an error for the user. */
 const startFailure = (text: string, folder: string): ExpectedError => {
   const words = text.trim().split('\n').slice(-8).join('\n');
   if (/No space left on device|File too large|ENOSPC|EFBIG|EDQUOT|Disk quota exceeded/.test(text)) {
@@ -174,12 +177,12 @@ export const clusterPassword = async (target: Cluster): Promise<string> => {
   );
 };
 
-/** The running server of a cluster, by its own lock file. */
+/** A cluster's running server, as described by its `postmaster.pid` file. */
 export type Server = { readonly pid: number; readonly port: number; readonly ready: boolean };
 
 /**
- * Finds the cluster's running server. A lock file whose process is gone, or whose number now belongs to
- * another program (usual after a container's restart), is removed: PostgreSQL itself would refuse to start.
+ * Finds the cluster's running server. Removes the lock file if its process is gone or its pid was reused
+ * (common after a container restart), since PostgreSQL would refuse to start.
  */
 export const findServer = async (target: Cluster): Promise<Server | undefined> => {
   const file = join(target.data, 'postmaster.pid');
@@ -228,7 +231,7 @@ const settingsOf = (target: Cluster, port: number): string[] => {
           fsync: 'on',
           synchronous_commit: 'on',
           full_page_writes: 'on',
-          // What is kept for a receiver of the log that stays away must not fill the disk.
+          // Limits the WAL retained for a disconnected receiver, so that it cannot fill the disk.
           max_slot_wal_keep_size: '4GB',
         }
       : { fsync: 'off', synchronous_commit: 'off', full_page_writes: 'off' }),
@@ -237,10 +240,9 @@ const settingsOf = (target: Cluster, port: number): string[] => {
 };
 
 /**
- * Starts the server in a session of its own, so that Ctrl-C at the terminal reaches lastro alone, which then
- * stops the server after the work that runs. Resolves when the server accepts connections, or when it turns
- * out that another process started it first.
- * @throws ExpectedError with what PostgreSQL wrote where it ends instead.
+ * Starts the server in its own session, so that Ctrl-C reaches only lastro, which stops the server after its
+ * running work. Resolves when the server accepts connections, or if another process started it first.
+ * @throws ExpectedError with PostgreSQL's output if the server exits instead
  */
 export const launchServer = async (target: Cluster, fixedPort: number | undefined): Promise<void> => {
   const launcher = await chooseLauncher(target.binaries, target.data);
@@ -294,7 +296,7 @@ export const launchServer = async (target: Cluster, fixedPort: number | undefine
   }
 };
 
-/** The port of the last start where it is free, so that an address noted by someone stays good. */
+/** Reuses the previous port if it is free, so that saved connection URLs stay valid. */
 const choosePort = async (target: Cluster): Promise<number> => {
   const last = Number(await readIfThere(join(target.folder, 'port')));
   if (Number.isInteger(last) && last > 0 && (await freePort(last).catch(() => undefined))) return last;
@@ -312,8 +314,8 @@ const freePort = (wanted: number): Promise<number> =>
   });
 
 /**
- * Keeps the server's log under 8 MB and one older part beside it. The server appends to the open file, so
- * the file is copied and cut, not renamed.
+ * Rotates the server's log when it exceeds 8 MB, keeping one older part. The file is copied and truncated,
+ * not renamed, since the server keeps it open.
  */
 export const boundLog = async (path: string, limit = logLimit): Promise<void> => {
   const size = await stat(path).then(
@@ -329,8 +331,8 @@ export const boundLog = async (path: string, limit = logLimit): Promise<void> =>
 };
 
 /**
- * Stops the server and waits for its end: sessions are ended, what is committed is on disk. Where it does not
- * end within a minute it is stopped at once, and the next start recovers from its log.
+ * Stops the server with a fast shutdown and waits for it to exit. After a minute it forces an immediate
+ * shutdown, and the next start recovers from the WAL.
  */
 export const stopServer = async (target: Cluster, server: Server): Promise<void> => {
   const phases = [

@@ -60,7 +60,7 @@ const query = async (url: string, sql: string): Promise<unknown[]> => {
   }
 };
 
-/** Another process that holds on to the server of `home`. */
+/** Spawns another process that uses the server in `home` until it is killed. */
 const hold = async (command = [process.execPath, holder, home]) => {
   const [file = '', ...args] = command;
   const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -104,7 +104,8 @@ describe('one server, many processes', () => {
     expect(await query(again.url, 'SELECT count(*)::int AS n FROM kept')).toEqual([{ n: 0 }]);
     expect((await stat(join(home, 'postgres', 'password'))).mode & 0o777).toBe(0o600);
 
-    // Who comes as the last user leaves is not left without a server. At all moments: embedded.crash.test.ts.
+    // A client that arrives as the last one leaves still gets a server. embedded.crash.test.ts covers other
+    // timings.
     const [, coming] = await Promise.all([again.stop(), start()]);
     const client = new pg.Client({ connectionString: coming.url });
     await client.connect();
@@ -142,7 +143,7 @@ describe('one server, many processes', () => {
 });
 
 describe('what a start may find', () => {
-  /** As much of a cluster as is looked at before its server starts. */
+  /** Creates just enough of a cluster for the checks that run before its server starts. */
   const madeBy = async (version: string): Promise<string> => {
     const data = join(home, 'postgres', 'data');
     await mkdir(data, { recursive: true });
@@ -194,7 +195,7 @@ describe('what a start may find', () => {
   });
 
   it('says that the disk is full and leaves nothing half-made', async () => {
-    // A limit on file size fails writes as a full disk does, for any user and without a file system of its own.
+    // A file size limit makes writes fail like a full disk, without needing root or a separate file system.
     const command = ['/bin/sh', '-c', 'ulimit -f 2000; exec "$@"', 'sh', process.execPath, holder, home];
     const { answer, kill } = await hold(command);
     await kill('SIGKILL');
@@ -218,7 +219,7 @@ describe('what a start may find', () => {
     const server = await start();
     expect(await query(server.url, 'SELECT 1 AS n')).toEqual([{ n: 1 }]);
     await server.stop();
-    // The folder is opened to others later: root's data then changes hands.
+    // Once the folders are accessible to others, root picks another launcher and the data changes owner.
     await chmod(home, 0o711);
     await chmod(folder, 0o711);
     expect(await query((await start()).url, 'SELECT 1 AS n')).toEqual([{ n: 1 }]);

@@ -16,11 +16,11 @@ import {
 } from './embedded-cluster.ts';
 
 export type EmbeddedPostgres = {
-  /** Address of the database `lastro`; it stays the same while this process holds on. */
+  /** URL of the `lastro` database. It does not change until `stop` is called. */
   readonly url: string;
-  /** true where the server was running already: another command's, or one left by a killed process. */
+  /** True if the server was already running: another command's, or one left by a killed process. */
   readonly reused: boolean;
-  /** Lets go of the server, and stops it where no other lastro process uses it. */
+  /** Releases the server, and stops it if no other lastro process uses it. */
   readonly stop: () => Promise<void>;
 };
 
@@ -36,25 +36,24 @@ export type EmbeddedPostgresOptions = {
 
 const database = 'lastro';
 
-/** How long a server may take that recovers after a crash. */
+/** Start-up timeout, long enough for crash recovery. */
 const timeoutMs = 120_000;
 
 /**
- * Whoever uses the server holds this advisory lock, shared, in a session of its own. Who leaves lets go and
- * tries for the exclusive lock: who gets it was the last, and stops the server while still holding it, so
- * that a newcomer waits on the lock, loses its session with the server, and starts over. A killed process
- * loses its lock with its session, so there is nothing stale to clean. (A file of users would have to be
- * cleaned after kills, and a count in it corrected.)
+ * Advisory lock that counts the server's users: each holds it in shared mode in a dedicated session. On
+ * leaving, a user unlocks and tries the exclusive lock. If that succeeds it was the last, and stops the
+ * server while holding the lock, so that a newcomer blocks, loses its session and starts over. A killed
+ * process loses its lock with its session, so no stale state needs cleaning, as it would with a file of
+ * users.
  */
 const leaseKey = 5_278_000_001;
 
 type Lease = { client: pg.Client; server: Server; reused: boolean };
 
 /**
- * Starts the embedded PostgreSQL of a home folder, or joins the one that runs there already, however it was
- * left. Any number of processes may do this at once. While this process holds on, a server that dies is
- * started again on the same port.
- * @throws ExpectedError where it can't be started, with what was found and what to do.
+ * Starts the embedded PostgreSQL of a home folder, or joins the one already running there. Any number of
+ * processes may call this concurrently. Until `stop`, a server that dies is restarted on the same port.
+ * @throws ExpectedError with the cause and remedy if it cannot be started
  */
 export const startEmbeddedPostgres = async ({
   home,
@@ -79,7 +78,7 @@ export const startEmbeddedPostgres = async ({
   let lease = first;
   let keeping: Promise<void> = Promise.resolve();
   const keep = (held: Lease): void => {
-    // A cut session says so twice, by `error` and by `end`.
+    // A lost session emits both `error` and `end`; handle only the first.
     let known = false;
     const lost = (): void => {
       if (known || stopping) return;
@@ -119,7 +118,10 @@ export const startEmbeddedPostgres = async ({
   };
 };
 
-/** Address of the embedded server that runs in a home now, or undefined. Starts nothing and holds nothing. */
+/**
+ * Returns the URL of the embedded server that is running in a home, or undefined. It neither starts nor locks
+ * the server.
+ */
 export const findEmbeddedPostgres = async (home: string): Promise<string | undefined> => {
   const target = cluster(home, await findPostgresBinaries(), true);
   const server = await findServer(target);
@@ -162,7 +164,10 @@ const acquireLease = async (
   );
 };
 
-/** `57P01`–`57P03`: it is going down or coming up. A refused or cut connection says the same. */
+/**
+ * Transient errors while the server shuts down or starts up: `57P01`–`57P03`, and refused or reset
+ * connections.
+ */
 const passing = new Set(['57P01', '57P02', '57P03', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE']);
 
 const tryLease = async (connectionString: string): Promise<pg.Client | undefined> => {
@@ -191,7 +196,7 @@ const ensureDatabase = async (client: pg.Client): Promise<void> => {
   const { rowCount } = await client.query('SELECT 1 FROM pg_database WHERE datname = $1', [database]);
   if (rowCount) return;
   await client.query(`CREATE DATABASE ${database}`).catch((error: unknown) => {
-    // Two first starts at once: the other one made it (42P04, or 23505 in the very same moment).
+    // Another process created the database concurrently (42P04, or 23505 in a close race).
     if (!['42P04', '23505'].includes(codeOf(error))) throw error;
   });
 };
@@ -205,7 +210,7 @@ const leave = async (target: Cluster, { client }: Lease): Promise<void> => {
     ]);
     last = rows[0]?.last === true;
   } catch {
-    // The session is gone, and the server with it or about to restart: whoever else uses it keeps it.
+    // The session was lost, so the server is down or restarting. Leave it to its other users.
   }
   if (last) {
     const server = await findServer(target);

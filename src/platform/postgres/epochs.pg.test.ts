@@ -49,7 +49,7 @@ const read = async (pool: pg.Pool, after?: string, limit = 100) => {
   return { ids: page.messages.map((message) => (message as { id: string }).id), next: page.next };
 };
 
-/** As `pg_dump` and replication do: the rows with all that is in them. */
+/** Copies a table's rows with all their column values, as `pg_dump` and replication do. */
 const copyTable = async (table: string): Promise<void> => {
   const { rows } = await old.pool.query<{ all: string }>(`SELECT json_agg(t)::text AS all FROM ${table} t`);
   await moved.query(`TRUNCATE ${table} CASCADE`);
@@ -61,7 +61,7 @@ const copyTable = async (table: string): Promise<void> => {
 
 describe('a database that is copied to another server', () => {
   it('begins an epoch there, and a reader at its cursor gets the rest of the old one and all of the new', async () => {
-    // More transactions than a new server has had.
+    // Advance the old server's transaction id beyond the new server's.
     for (let count = 0; count < 40; count++) await old.pool.query('SELECT pg_current_xact_id()');
     expect(await ensureEpoch(old.pool)).toBeUndefined();
     for (const id of ['m1', 'm2', 'm3']) await post(old.pool, id);

@@ -4,13 +4,13 @@ import { type Db, transaction } from './pool.ts';
 type State = { epoca: number; servidor: string | null; newest: string; next: string };
 
 /**
- * Begins a new epoch where the database runs on another server than before, on another of its histories (restored, or
- * promoted after a failover), or has rows from the future of its transaction ids. It is always safe: readers at their
- * cursors get what is left of the old epoch, then the new one. Answers its number, or undefined where none was due.
+ * Starts a new epoch if the database is on another server or timeline (restored, or promoted after a
+ * failover), or has rows with future transaction ids. This is always safe: cursors read the rest of the old
+ * epoch, then the new one. Returns the new epoch's number, or undefined if none was needed.
  *
- * `restored`: begins one in any case. A restore to an earlier time can't be seen from within where a provider keeps the
- * server's identity; `by` has looked, and says so.
- * @throws the server's own error (55P03) where others hold the tables for ten seconds; nothing is changed then
+ * `restored` forces a new epoch, for a point-in-time restore that cannot be detected because the provider
+ * keeps the server's identity. `by` is the operator who reports it.
+ * @throws the server's error 55P03 if the tables stay locked for ten seconds; nothing is changed
  */
 export const ensureEpoch = async (
   pool: pg.Pool,
@@ -30,10 +30,10 @@ export const ensureEpoch = async (
   await advanceIdentities(pool);
   return transaction(pool, async (tx) => {
     await tx.query("SET LOCAL lock_timeout = '10s'");
-    // Who has written in the old epoch is waited for, so that nothing can be added to it behind a reader.
+    // Wait for the old epoch's writers, so that no row can be added to it behind a reader's cursor.
     await tx.query('SELECT travar_ordem()');
     const { state, reason } = await due(tx);
-    // Another process was faster.
+    // Another process has already started the epoch.
     if (reason === undefined) return undefined;
     const epoch = Math.max(state.epoca, Number(BigInt(state.newest) >> 48n)) + 1;
     const { rows } = await tx.query<{ inicio: Date }>(
@@ -73,7 +73,10 @@ const reasonFor = ({ servidor, newest, next }: State, server: string | null): st
   return undefined;
 };
 
-/** The server's identity and its timeline, which a restore and a promotion change; null where it does not tell them. */
+/**
+ * Returns the server's system identifier and timeline, which a restore or promotion changes, or null if it
+ * does not expose them.
+ */
 const serverOf = async (db: Db): Promise<string | null> => {
   try {
     const { rows } = await db.query<{ server: string }>(
@@ -87,7 +90,10 @@ const serverOf = async (db: Db): Promise<string | null> => {
   }
 };
 
-/** Replication (AWS DMS, blue-green deployments) copies rows, and not what their numbers have come to. */
+/**
+ * Advances identity sequences past their columns' highest values. Replication (AWS DMS, blue-green
+ * deployments) copies rows but not sequences.
+ */
 const advanceIdentities = async (db: Db): Promise<void> => {
   const { rows } = await db.query<{ advance: string }>(
     `SELECT format('SELECT setval(%L, newest) FROM (SELECT max(%I) AS newest FROM %s) t

@@ -7,10 +7,10 @@ type Host = { readonly host: string; readonly port: number };
 
 const probeMs = 3_000;
 
-/** By list of hosts: the one that accepted writes last, which is tried first. */
+/** The last writable host of each host list, which is tried first. */
 const lastWritable = new Map<string, Host>();
 
-/** undefined: the host accepts writes. */
+/** Returns why a host cannot be written to, or undefined if it accepts writes. */
 const whyNotWritable = async (options: pg.ClientConfig, host: Host): Promise<string | undefined> => {
   const client = new pg.Client({
     ...options,

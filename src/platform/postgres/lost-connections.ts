@@ -1,23 +1,25 @@
 import type { Socket } from 'node:net';
 import pg from 'pg';
 
-// A machine that is lost closes no connection, and a firewall that forgets one says nothing. Who waits for an answer
-// there waits until TCP gives up, which takes a quarter of an hour. (TCP_USER_TIMEOUT would shorten it; Node has no way
-// to set it, and keep-alive probes are not sent while data are unacknowledged.)
+// A lost machine closes no connections, and a firewall may drop one silently. A client waiting for a response
+// then hangs until TCP gives up, after about 15 minutes. (TCP_USER_TIMEOUT would shorten that, but Node
+// cannot set it, and keep-alive probes are not sent while data is unacknowledged.)
 
-/** How often in a row a connection must be found lost: an answer may be on its way while the server is asked. */
+/**
+ * Consecutive checks that must find a connection lost, since a response may be in transit during one check.
+ */
 const timesLost = 2;
 
-/** The driver's client with what its types leave out. */
+/** The driver's client, with members that its typings omit. */
 type Client = pg.ClientBase & { processID: number; readyForQuery: boolean; connection: { stream: Socket } };
 
 type Silence = { bytes: number; since: number; lost: number };
 
 /**
- * Cuts connections that wait for an answer which will not come: where the server, asked over a connection of its own,
- * works on nothing for them, or can't be asked. Their statements fail as with any lost connection. Statements that take
- * long are left alone. Answers how to have a client watched.
- * `idleCheckMs`: how long a connection may wait without a byte until the server is asked about it.
+ * Destroys connections that wait for a response that will never come. After `idleCheckMs` without a byte, a
+ * separate connection checks whether the server is still running the statement. If it is not, or the server
+ * is unreachable, the statement fails as a lost connection. Slow statements are unaffected. Returns a
+ * function that registers a client.
  */
 export const watchConnections = (
   options: pg.ClientConfig,
@@ -60,35 +62,42 @@ const lostError = (): Error =>
     code: 'ECONNRESET',
   });
 
-/** Those that have waited without a byte for too long, for an answer or for the end of the connection. */
+/**
+ * Returns the clients that have waited too long without receiving a byte, for a response or for the
+ * connection to close.
+ */
 const silentAmong = (watched: Map<Client, Silence>, idleCheckMs: number): Client[] => {
   const now = performance.now();
   return [...watched].flatMap(([client, silence]) => {
     const { bytesRead, readableLength, writableEnded } = client.connection.stream;
-    // What has come and was not taken yet is an answer, however slow its reader.
+    // Buffered, unread data counts as a response, however slow its reader is.
     const waits = readableLength === 0 && (!client.readyForQuery || writableEnded);
     if (!waits || silence.bytes !== bytesRead) watched.set(client, { bytes: bytesRead, since: now, lost: 0 });
     return waits && silence.bytes === bytesRead && now - silence.since >= idleCheckMs ? [client] : [];
   });
 };
 
-/** The server processes that work on a statement; all of them where it can't be known, none where nobody answers. */
+/**
+ * Returns the backend pids that are running a statement: all of them if that cannot be determined, none if
+ * the server is unreachable.
+ */
 const activeAmong = async (options: pg.ClientConfig, pids: readonly number[]): Promise<Set<number>> => {
   const client = new pg.Client({ ...options, connectionTimeoutMillis: 5_000, query_timeout: 5_000 });
   client.on('error', () => {});
   try {
     await client.connect();
     const { rows } = await client.query<{ self: number; active: number[] }>(
-      // A server may not tell what its processes do: then they count as at work.
+      // A backend whose state is hidden counts as active.
       `SELECT pg_backend_pid() AS self, ARRAY (
          SELECT pid FROM pg_stat_activity WHERE pid = ANY ($1) AND coalesce(state, '') NOT LIKE 'idle%') AS active`,
       [pids],
     );
-    // A pooler in between gives out numbers of its own, and notices a lost server itself.
+    // Behind a pooler the pids are made up, and the pooler detects a lost server itself.
     if (rows[0]?.self !== (client as pg.ClientBase as Client).processID) return new Set(pids);
     return new Set(rows[0].active);
   } catch (error) {
-    // Too many connections, or starting up: it is there, and will say more later.
+    // A server error (too many connections, starting up) shows that the server is alive, so check again
+    // later.
     return new Set(error instanceof pg.DatabaseError ? pids : []);
   } finally {
     client.end().catch(() => {});

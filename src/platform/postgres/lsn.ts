@@ -1,4 +1,4 @@
-/** `16/B374D848` to its number; PostgreSQL writes both halves in hexadecimal. @throws Error */
+/** Parses an LSN such as `16/B374D848`, whose halves are hexadecimal. @throws Error */
 export const parseLsn = (text: string): bigint => {
   const match = /^([0-9A-Fa-f]{1,8})\/([0-9A-Fa-f]{1,8})$/.exec(text);
   if (!match) throw new Error(`expected an LSN such as 16/B374D848, found ${JSON.stringify(text)}`);

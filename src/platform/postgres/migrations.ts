@@ -14,7 +14,10 @@ export type Migration = {
   name: string;
   sql: string;
   checksum: string;
-  /** Older versions keep working after it: it only adds, and its first line is `-- compatible`. */
+  /**
+   * True if the migration only adds, so that older versions keep working. Marked by a first line of `--
+   * compatible`.
+   */
   compatible?: boolean;
 };
 
@@ -50,7 +53,7 @@ export const readMigrations = async (folder: string = migrationsFolder): Promise
     const compatible = /^-- compatible\b/.test(sql);
     if (compatible && takesAway.test(sql))
       throw new Error(`migration ${name} is marked compatible, but drops or renames something`);
-    // A checkout with other line ends is the same migration.
+    // Normalise line endings, so that a CRLF checkout has the same checksum.
     const checksum = hash('sha256', sql.replaceAll('\r\n', '\n'));
     migrations.push({ number, name, sql, checksum, compatible });
   }

@@ -6,10 +6,10 @@ import { presignedQuery } from '../store/presigned-query.ts';
 import type { AwsCredentials } from '../store/sigv4.ts';
 
 /**
- * Where the password of a database is asked for at each new connection, so that it may be rotated while the desk runs:
- * `file:///run/secrets/database` (the file's text without white space around it), or `aws-iam` (a token of the role that
- * the process has; the user needs `rds_iam`, the role `rds-db:connect`).
- * @throws ExpectedError for another source, or an address that is none of Amazon's where a token is wanted.
+ * Returns a function that fetches the database password for each new connection, so that it can be rotated
+ * without a restart. The source is `file:///run/secrets/database` (the file's trimmed text) or `aws-iam` (a
+ * token for the process's role; the user needs `rds_iam` and the role `rds-db:connect`).
+ * @throws ExpectedError for any other source, or for `aws-iam` with a non-RDS host
  */
 export const passwordFrom = (source: string, address: pg.ClientConfig): (() => Promise<string>) => {
   if (source.startsWith('file:///')) {
@@ -26,7 +26,7 @@ export const passwordFrom = (source: string, address: pg.ClientConfig): (() => P
     throw new ExpectedError(
       `passwordfrom=aws-iam in DATABASE_URL requires the database's endpoint at rds.amazonaws.com, found ${host}`,
     );
-  // Loaded for who uses it: Amazon's chain of credentials takes longer than all the rest.
+  // Imported lazily, since the AWS credential chain is slow to load.
   const credentials = import('../store/aws-credentials.ts').then((module) =>
     module.awsCredentials({ region }),
   );
@@ -34,8 +34,8 @@ export const passwordFrom = (source: string, address: pg.ClientConfig): (() => P
 };
 
 /**
- * A token that Amazon RDS takes as password for 15 minutes: the address of a request that is signed in its query (AWS
- * Signature Version 4, service `rds-db`), without its scheme.
+ * Builds an RDS IAM token, valid as a password for 15 minutes: a presigned URL (AWS Signature Version 4,
+ * service `rds-db`) without its scheme.
  */
 export const iamToken = (
   { host, port, user, region }: { host: string; port: number; user: string; region: string },

@@ -23,9 +23,9 @@ export const prepared =
   (values: unknown[]): PreparedStatement => ({ name, text, values });
 
 /**
- * A query over some areas, as the union of a query over each; null: over all. An index has the rows of one area in
- * order. For several at once PostgreSQL would go through the rows of all areas, and come to those of a quiet one
- * last. The areas are the statement's parameters from `first` on.
+ * Builds a UNION ALL of one query per area, or a single query if `areas` is null (all areas). An index
+ * returns one area's rows in order, but for several areas PostgreSQL would scan all rows to find those of a
+ * quiet one. The areas are the statement's parameters from `first` on.
  */
 export const byArea = (
   areas: readonly string[] | null,
@@ -57,14 +57,14 @@ const addresses = new WeakMap<pg.Pool, string>();
 export const openPool = ({ url, max = 10, min = 0, name = 'lastro', ...limits }: PoolOptions): pg.Pool => {
   const pool = new pg.Pool({ ...connectionOptions(url, limits), max, min, application_name: name });
   pool.on('error', () => {});
-  // A server's last word may come with the answer before it: then nobody who takes the client from the pool listens yet, and
-  // an error that nobody hears ends the process.
+  // A fatal server error can arrive together with the previous response, before the client's next user has
+  // added a listener. An unhandled `error` event would crash the process.
   pool.on('connect', (client) => client.on('error', () => {}));
   addresses.set(pool, url);
   return pool;
 };
 
-/** The address that a pool was opened with, for what needs connections of its own. */
+/** Returns the URL that a pool was opened with, for code that needs its own connections. */
 export const addressOf = (pool: pg.Pool): string => {
   const url = addresses.get(pool);
   if (url === undefined) throw new Error('expected a pool created by openPool');
@@ -72,13 +72,13 @@ export const addressOf = (pool: pg.Pool): string => {
 };
 
 /**
- * Runs `work` in one transaction: committed when it resolves, rolled back when it rejects.
- * A client whose rollback fails, or that leads to a reader, is destroyed, never returned to the pool.
+ * Runs `work` in one transaction: committed if it resolves, rolled back if it rejects. A client whose
+ * rollback fails, or whose server is read-only, is destroyed instead of returned to the pool.
  */
 export const transaction = async <T>(pool: pg.Pool, work: (tx: Tx) => Promise<T>): Promise<T> => {
   const client = await pool.connect();
   let broken: Error | undefined;
-  // A connection that is lost between two statements is an event, and one that nobody hears ends the process.
+  // A connection lost between statements emits an `error` event, which would crash the process if unhandled.
   const lost = (error: Error): void => {
     broken = error;
   };

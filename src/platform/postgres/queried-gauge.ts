@@ -7,13 +7,13 @@ import type { Db } from './pool.ts';
 
 export type GaugeDeps = { readonly db: Db; readonly metrics: Metrics; readonly log: Log };
 
-/** A lost machine gives no answer for long, and whoever reads metrics leaves out what takes longer. */
+/** Query timeout. A lost server can hang for long, and a scraper drops metrics that take too long. */
 const longestMs = 3_000;
 
 /**
- * A metric that a query answers each time when metrics are read: rows with a `value`, and with the labels as further
- * columns. It is absent where there is no row. While there is no answer, what was read last holds: people would else be
- * told that an alert on it is over, and then again that it is not.
+ * Registers a gauge that runs a query on each scrape. Rows have a `value` and one column per label; without
+ * rows the metric is absent. If the query fails or times out, the last values are kept, so that alerts on
+ * them do not flap.
  */
 export const queriedGauge = (
   { db, metrics, log }: GaugeDeps,
@@ -34,7 +34,7 @@ export const queriedGauge = (
         clear();
         for (const { value, ...labels } of found.rows) if (value !== null) this.set(labels, value);
       } catch (error) {
-        // Told by `lastro_database_up`.
+        // An outage is not logged here, since `lastro_database_up` reports it.
         if (!isDatabaseUnavailable(error))
           log.warn({ err: error, metric: name }, 'a metric could not be read');
       }

@@ -1,20 +1,24 @@
 import pg from 'pg';
 import { connectionOptions } from './connection.ts';
 
-// PostgreSQL's streaming replication protocol (its manual, "Streaming Replication Protocol"): what the driver leaves to us.
+// The parts of PostgreSQL's streaming replication protocol that the driver does not implement (see the
+// manual, "Streaming Replication Protocol").
 
-/** What of node-postgres is used below its documented interface: the protocol has no other way in. */
+/** The undocumented node-postgres internals that replication needs, since no public API exposes them. */
 export type Wire = {
   readonly stream: { pause(): void; resume(): void; destroy(error?: Error): void };
   sendCopyFromChunk(chunk: Buffer): void;
-  /** `chunk` is a view into the driver's buffer: what is kept must be copied at once. */
+  /** `chunk` is a view into the driver's buffer, so copy it at once to keep it. */
   on(event: 'copyData', listener: (message: { chunk: Buffer }) => void): void;
   once(event: 'replicationStart', listener: () => void): void;
 };
 
 export const wireOf = (client: pg.Client): Wire => (client as unknown as { connection: Wire }).connection;
 
-/** Has `work` use a connection for physical replication, and cuts it then: what the server still sends is not wanted any more. */
+/**
+ * Runs `work` with a physical replication connection, then destroys the socket, discarding anything the
+ * server still sends.
+ */
 export const withReplication = async <T>(
   url: string,
   { name, onError }: { readonly name: string; readonly onError: (error: Error) => void },
@@ -36,8 +40,8 @@ export const withReplication = async <T>(
 };
 
 /**
- * The standby status message: positions written, flushed and applied, the time, and whether to answer at once. `flushed` 0:
- * taken, and kept by nobody yet.
+ * Builds a standby status update: the positions written, flushed and applied, the time, and whether to
+ * request an immediate reply. A `flushed` of 0 means received but not yet stored.
  */
 export const statusUpdate = (written: bigint, answer: boolean, flushed: bigint = written): Buffer => {
   const message = Buffer.alloc(34);
@@ -53,7 +57,9 @@ export const statusUpdate = (written: bigint, answer: boolean, flushed: bigint =
   return message;
 };
 
-/** `w`: data of the log behind 24 bytes of positions. `k`: the server is there, and may ask for an answer. */
+/**
+ * Whether a message is WAL data (`w`, with a 24-byte header of positions), as opposed to a keepalive (`k`).
+ */
 export const isLogData = (chunk: Buffer): boolean => chunk[0] === 0x77;
 /** Whether a message is a keepalive that requests an immediate reply. */
 export const requestsReply = (chunk: Buffer): boolean => chunk[0] === 0x6b && chunk[17] === 1;

@@ -15,7 +15,7 @@ export const auditCheckQueue: Queue<object> = {
   expireInSeconds: 14_400,
 };
 
-/** In the quiet hours: the whole trail is read. */
+/** Runs at night, since the check reads the whole trail. */
 const cron = '40 5 * * *';
 
 type Deps = {
@@ -28,7 +28,10 @@ type Deps = {
   readonly store: Store;
 };
 
-/** Holds the audit trail against its seals, and keeps the verdict: what is mended is no alert any more. */
+/**
+ * Verifies the audit trail against its seals and stores the verdict, so that the alert clears once the trail
+ * is repaired.
+ */
 export const checkAudit = async ({
   db,
   clock,

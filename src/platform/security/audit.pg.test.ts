@@ -49,7 +49,10 @@ const append = async (count: number, by = 'maria'): Promise<void> => {
 const sealNow = (): Promise<number> =>
   sealAudit({ db: database.pool, keys, store: store.store, clock: () => new Date() });
 
-/** A seal takes what no open transaction is older than: also none of the tests beside this one. */
+/**
+ * Seals after all older transactions, including other tests', have ended. A seal skips rows newer than any
+ * open one.
+ */
 const seal = async (): Promise<number> => {
   await transactionsOver(database.pool);
   return sealNow();
@@ -58,7 +61,7 @@ const seal = async (): Promise<number> => {
 const verify = (): Promise<AuditVerdict> =>
   verifyAudit({ db: database.pool, store: store.store, jwks: publicJwks(keys) });
 
-/** What only an owner of the database could do. */
+/** Modifies the trail with its triggers disabled, which only a database owner could do. */
 const tamper = async (sql: string): Promise<void> => {
   await database.pool.query('ALTER TABLE trilha_auditoria DISABLE TRIGGER USER');
   const { rowCount } = await database.pool.query(sql);
@@ -289,11 +292,11 @@ it('is intact where it is sealed while it is checked', async () => {
   expect(verdict).toMatchObject({ intact: true, batches: 1, faults: [] });
 });
 
-// Last: the epoch that it begins stays.
+// This test must be last, since the epoch that it starts persists.
 describe('a database that is restored to an earlier time', () => {
   it('goes on being sealed, and the trail says what it lost and who restored it', async () => {
     await threeSeals();
-    // What a restore does: the last rows are gone, with their seal and the numbers given out since.
+    // Simulates a restore: the newest rows and their seal are lost, and the seal's number is reused.
     await tamper('DELETE FROM trilha_auditoria WHERE sequencia > 8');
     await tamper('DELETE FROM selos_auditoria WHERE lote = 3');
     await append(2);

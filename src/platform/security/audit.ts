@@ -38,7 +38,7 @@ type AuditRow = {
   detalhe: string;
 };
 
-// Ordered by the table's columns: a bare name would mean the answer's, which are text and sort as such.
+// ORDER BY uses qualified names, since bare ones would refer to the output columns, which are cast to text.
 const inOrder = 'ORDER BY trilha_auditoria.transacao, trilha_auditoria.sequencia';
 
 const rowsAfterSql = `
@@ -53,7 +53,10 @@ const hashOf = (rows: readonly AuditRow[], previousHash: string): string => {
   return digest.digest('hex');
 };
 
-/** Appends to the trail, in the transaction of the act. Free text in `detail` is stored beside the sealed row. */
+/**
+ * Appends to the audit trail, in the transaction of the audited action. Free text in `detail` is stored
+ * separately from the sealed row.
+ */
 export const recordAudit = async (
   db: Db,
   entry: {
@@ -85,10 +88,10 @@ export const recordAudit = async (
 };
 
 /**
- * Seals what was appended since the last seal; answers how many rows. Acts are not slowed by it: they only
- * append, and the seal takes rows of transactions older than every open one, so that no row can slip in behind.
- * A seal is stored in Postgres first, then published once to the object store: killed in between, the next run
- * publishes it. Whoever cuts the table's tail would have to cut the published seals too.
+ * Seals the rows appended since the last seal, and returns their number. Writers are not blocked: a seal
+ * covers only transactions older than every open one, so no row can commit behind it. A seal is stored in
+ * PostgreSQL, then published to the object store (by the next run, after a crash). Hiding a truncation of the
+ * table thus requires deleting the published seals too.
  */
 export const sealAudit = async (deps: SealDeps): Promise<number> => {
   let sealed = 0;
@@ -151,8 +154,8 @@ const sealBatch = ({ db, keys, clock }: SealDeps): Promise<number> =>
 const sealFolder = 'audit/seals/';
 
 /**
- * Named by number and content. A database that is restored to an earlier time gives numbers again that are published
- * already: each keeps its own place.
+ * Returns a seal's object key, from its number and content hash. A database restored to an earlier time
+ * reuses published numbers, and the hash keeps those seals distinct.
  */
 const sealKey = (batch: string, selo: string): string =>
   `${sealFolder}${batch.padStart(12, '0')}-${hash('sha256', selo).slice(0, 16)}.jws`;
@@ -166,7 +169,8 @@ const publishSeals = async ({ db, store, clock }: SealDeps): Promise<void> => {
   );
   for (const { lote, selo } of rows) {
     await store.put(sealKey(lote, selo), selo, { ifNoneMatch: true }).catch((error: unknown) => {
-      // Published by a run that was killed before it noted so; `verifyAudit` compares the content.
+      // An earlier run published the seal and was killed before recording it. `verifyAudit` compares the
+      // content.
       if (!(error instanceof ObjectExistsError)) throw error;
     });
     await db.query('UPDATE selos_auditoria SET publicado_em = $2 WHERE lote = $1', [lote, clock()]);
@@ -239,13 +243,14 @@ export const verifyAudit = async ({
     const { rows } = await db.query<{ selo: string }>('SELECT selo FROM selos_auditoria WHERE lote = $1', [
       batch,
     ]);
-    // Sealed since the table was read.
+    // This seal was added after the table was read.
     if (rows[0] && sealKey(String(batch), rows[0].selo) === key) continue;
     const published = (await (await store.get(key)).bytes()).toString('utf8');
     // Published under both names, by 0.1.0 and again after the upgrade.
     if (published === rows[0]?.selo) continue;
     const seal = await readSeal(jwks, published);
-    // Whoever begins an epoch is in the trail, with the reason.
+    // A seal from an earlier epoch was lost by a restore. That is not tampering, since the trail records who
+    // started the epoch and why.
     if (typeof seal !== 'string' && BigInt(seal.through[0]) < BigInt(epochs[0]?.start ?? 0)) lostByRestore++;
     else
       faults.push({
@@ -272,12 +277,12 @@ const readSeal = async (jwks: PublicJwks, jws: string): Promise<Seal | string> =
 const sealsAtOnce = 1_000;
 
 /**
- * The seals in the table, in order, each with what is wrong with its published copy. There is one for each minute in which
- * something was done, for years: they are read in parts, and of the store several at a time.
+ * Yields the table's seals in order, each with any error in its published copy. There is one seal per active
+ * minute, for years, so they are read in pages and fetched from the store concurrently.
  */
 async function* sealsOf(db: Pool, store: Store) {
   for (let after = '0'; ; ) {
-    // A new one is published within minutes, and until then nothing is wrong.
+    // Skip the check for a recent unpublished seal, since publishing can take a few minutes.
     const { rows } = await db.query<{ lote: string; selo: string; isNew: boolean }>(
       `SELECT lote, selo, publicado_em IS NULL AND selado_em > now() - interval '1 hour' AS "isNew"
        FROM selos_auditoria WHERE lote > $1 ORDER BY lote LIMIT $2`,

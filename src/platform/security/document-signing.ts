@@ -25,7 +25,10 @@ export type DocumentSigner = {
   readonly sign: (pdf: Buffer, at: Date) => Promise<Buffer>;
 };
 
-/** RSA, which every reader of PDF knows; the keys of certificates (Ed25519) hardly any does. */
+/**
+ * Generates a self-signed RSA certificate. PDF readers all support RSA, but hardly any supports Ed25519,
+ * which order certificates use.
+ */
 const makeIdentity = async (name: string): Promise<string> => {
   const { privateKey, publicKey } = await promisify(generateKeyPair)('rsa', {
     modulusLength: 2_048,
@@ -36,7 +39,7 @@ const makeIdentity = async (name: string): Promise<string> => {
   certificate.publicKey = forge.pki.publicKeyFromPem(publicKey);
   certificate.serialNumber = `01${randomBytes(15).toString('hex')}`;
   certificate.validity.notAfter.setFullYear(certificate.validity.notBefore.getFullYear() + 10);
-  // The typings take the type of the text for its class.
+  // The typings declare this string type as a tag class.
   const valueTagClass = forge.asn1.Type.UTF8 as unknown as forge.asn1.Class;
   const subject = [{ name: 'commonName', value: name, valueTagClass }];
   certificate.setSubject(subject);
@@ -54,7 +57,10 @@ const fromPem = (text: string, passphrase?: string): SigningIdentity => ({
   issuers: [],
 });
 
-/** What the processes of an installation on several machines have in common. `secret` is one that never changes. */
+/**
+ * The object store and secret shared by all processes of a multi-machine installation. `secret` must never
+ * change.
+ */
 export type SharedPlace = { readonly store: Store; readonly secret: string };
 
 /**
@@ -122,10 +128,13 @@ const fromPkcs12 = (file: Buffer, password: string): SigningIdentity => {
   return { key, certificate, issuers: chain.filter((one) => one !== certificate) };
 };
 
-/** A certificate that was generated a moment ago may lie ahead of the database's clock. */
+/** Clock skew tolerance: a newly generated certificate's start time may be ahead of the database's clock. */
 const clockSkewMs = 5 * 60_000;
 
-/** Whatever names no file is read as base64. It may be the key itself, so no error quotes it. */
+/**
+ * Reads a PKCS#12 file by path, or as base64 if no such file exists. The value may be the key itself, so
+ * errors do not quote it.
+ */
 const readIdentity = async (given: string, password: string): Promise<SigningIdentity> => {
   const isFile = existsSync(given);
   try {
@@ -138,9 +147,9 @@ const readIdentity = async (given: string, password: string): Promise<SigningIde
 };
 
 /**
- * The signer of the bank's documents: the certificate of `DOCUMENT_CERTIFICATE`, or a self-signed one, which readers show
- * as unknown. That is generated once, in `shared` if given, or else in the home.
- * @throws ExpectedError where the file can't be read or opened
+ * Opens the PDF signer, with the certificate in `DOCUMENT_CERTIFICATE` or else a self-signed one, which
+ * readers show as unknown. That one is generated once, in `shared` if given, otherwise in the home.
+ * @throws ExpectedError if the file cannot be read or decrypted
  */
 export const openDocumentSigning = async (
   {
@@ -184,14 +193,17 @@ export const openDocumentSigning = async (
   };
 };
 
-/** What pdfkit has and its typings lack. */
+/** pdfkit internals that its typings omit. */
 type Internals = {
   readonly ref: (dictionary: object) => { readonly end: () => void };
   readonly page: { readonly dictionary: unknown; readonly annotations: unknown[] };
   readonly _root: { readonly data: { readonly AcroForm: { readonly data: { readonly Fields: unknown[] } } } };
 };
 
-/** Hexadecimal digits are twice this; a signature with a chain of three certificates takes some 6 KiB. */
+/**
+ * Bytes reserved for the signature (twice as many hex digits). One with a chain of three certificates takes
+ * about 6 KiB.
+ */
 const signatureBytes = 16_384;
 
 /** Reserves space for one invisible signature over the whole document (ISO 32000-1, 12.8). */
@@ -227,7 +239,8 @@ export const signaturePlaceholder = (
   document.initForm();
   const { data } = inside._root.data.AcroForm;
   data.Fields.push(field);
-  // Signatures exist, and the file is only added to from here on; a reader that drew the fields anew would break them.
+  // SigFlags 3 marks the file as signed and append-only. NeedAppearances is unset, since redrawing the fields
+  // would break the signature.
   Object.assign(data, { SigFlags: 3, NeedAppearances: undefined });
   for (const part of [signature, field]) part.end();
 };

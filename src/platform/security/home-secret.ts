@@ -5,9 +5,9 @@ import { codeOf } from '../../shared/errors.ts';
 import { syncFolder } from '../sync-folder.ts';
 
 /**
- * A secret that is made once and then found again: the text of the file, or of a new one with `make()`.
- * Written beside and linked into place, so that processes that start at once end with the same secret and a
- * killed one leaves none that is half written. Mode 0600.
+ * Reads a secret from a file, creating it with `make()` and mode 0600 if it is missing. It is written to a
+ * temporary file and linked into place, so that concurrent processes get the same secret and a crash leaves
+ * no partial file.
  */
 export const homeSecret = async (path: string, make: () => string | Promise<string>): Promise<string> => {
   const found = await readFile(path, 'utf8').catch((error: unknown) => {
@@ -20,8 +20,8 @@ export const homeSecret = async (path: string, make: () => string | Promise<stri
   const beside = `${path}.${process.pid}.${randomBytes(4).toString('hex')}`;
   await writeFile(beside, `${made}\n`, { mode: 0o600, flush: true });
   try {
-    // A link fails where the name exists, and a rename would replace it: of two processes that start at
-    // once the second must find the first one's secret, which may be in use already.
+    // Unlike a rename, a link fails if the name exists. The second of two concurrent processes thus keeps the
+    // first one's secret, which may already be in use.
     await link(beside, path);
     await syncFolder(dirname(path));
   } catch (error) {

@@ -113,7 +113,7 @@ describe('signing keys that are rotated', () => {
     const next = JSON.parse((await newSecrets()).CERTIFICATE_KEYS) as { keys: object[] };
     const withKeys = (...all: object[]) =>
       machine('two', { CERTIFICATE_KEYS: JSON.stringify({ keys: all }) });
-    // Known everywhere first, then signing: at no moment does anyone meet a key that it does not know.
+    // Distribute the new key first and sign with it later, so that no process ever sees an unknown key.
     const announced = withKeys(...keys, ...next.keys);
     await keysOf(announced);
     await keysOf(before);

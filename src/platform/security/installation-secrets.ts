@@ -28,11 +28,11 @@ const texts = {
 
 type TextName = keyof typeof texts;
 
-/** The secrets that every process of an installation has in common, by their settings. */
+/** Names of the settings for the secrets that all processes of an installation share. */
 export const secretNames = ['CERTIFICATE_KEYS', 'WEBHOOK_SECRET', 'PERSON_ID_KEY', 'LINK_SECRET'] as const;
 export type SecretName = (typeof secretNames)[number];
 
-/** New values for all of them, for whoever keeps the settings of the processes. Nothing is stored. */
+/** Generates new values for all installation secrets, for the operator to configure. Nothing is stored. */
 export const newSecrets = async (): Promise<Record<SecretName, string>> => ({
   CERTIFICATE_KEYS: await newSigningKeys(new Date()),
   WEBHOOK_SECRET: texts.WEBHOOK_SECRET.make(),
@@ -42,7 +42,10 @@ export const newSecrets = async (): Promise<Record<SecretName, string>> => ({
 
 type SecretSettings = Pick<Config, SecretName | 'LASTRO_HOME' | 'DATABASE_URL'>;
 
-/** Ask before reading the file: a process that registers a secret has already written it. */
+/**
+ * Whether a secret's fingerprint is registered. Call it before reading the file: a process writes the file
+ * before it registers the secret.
+ */
 const isRegistered = async (db: Pool, name: SecretName): Promise<boolean> =>
   (await db.query('SELECT FROM segredos_instalacao WHERE nome = $1 LIMIT 1', [name])).rowCount === 1;
 
@@ -53,9 +56,9 @@ const lostFile = (name: SecretName, path: string, loss: string): ExpectedError =
   );
 
 /**
- * The setting, else the file in LASTRO_HOME. That is made where the database is embedded, in the same folder; beside a
- * DATABASE_URL there may be other machines, and each would make its own. The file of a `registered` secret is not made
- * again.
+ * Reads a secret from its setting, or else from its file in LASTRO_HOME. A missing file is generated only
+ * with the embedded database, since with a DATABASE_URL each machine would generate its own. A `registered`
+ * secret is never regenerated.
  */
 const readText = async (
   config: SecretSettings,
@@ -87,13 +90,14 @@ const fingerprintsOfKeys = ({ jwks }: SigningKeys): string[] =>
   jwks.keys.map(({ x }) => fingerprint('CERTIFICATE_KEYS', x));
 
 /**
- * Holds fingerprints against those that the installation has worked with; the first one of a new installation is noted.
- * Of signing keys the first signs: it is noted too, so that whoever starts later must be able to verify with it.
- * @throws ExpectedError where one that the installation has worked with is missing
+ * Checks this process's fingerprints against the installation's registered ones, and registers its first. For
+ * signing keys the first is the one that signs, so processes that start later must have it too.
+ * @throws ExpectedError if this process lacks a registered fingerprint
  */
 const check = (db: Pool, name: SecretName, own: readonly string[]): Promise<void> =>
   transaction(db, async (tx) => {
-    // Of two machines that start a new installation at once, the second must see what the first noted.
+    // If two machines start a new installation at once, the second must see the fingerprint that the first
+    // registered.
     await tx.query('LOCK TABLE segredos_instalacao IN SHARE ROW EXCLUSIVE MODE');
     const { rows } = await tx.query<{ impressao: string }>(
       'SELECT impressao FROM segredos_instalacao WHERE nome = $1',
@@ -128,8 +132,8 @@ const journalRotation = async (tx: Tx, name: SecretName): Promise<void> => {
 };
 
 /**
- * A secret that every process has in common.
- * @throws ExpectedError where it is not set and may not be made here, or is another one than the installation's
+ * Returns a secret that all processes of the installation share.
+ * @throws ExpectedError if it is not set and cannot be generated here, or differs from the registered one
  */
 export const installationSecret = async (
   config: SecretSettings,
@@ -159,8 +163,8 @@ export const installationKeys = async (config: SecretSettings, db: Pool): Promis
 };
 
 /**
- * Makes the secret that this process has the installation's; with the embedded database, a missing file is generated.
- * Processes that run go on with theirs until they end.
+ * Registers this process's value of a secret as the installation's. With the embedded database, a missing
+ * file is generated. Running processes keep their old value until they restart.
  */
 export const acceptSecret = async (
   config: SecretSettings,

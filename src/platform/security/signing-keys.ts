@@ -17,9 +17,9 @@ import type { Config } from '../config.ts';
 import { syncFolder } from '../sync-folder.ts';
 import { homeSecret } from './home-secret.ts';
 
-// Ed25519 (RFC 8037) and not ES256: its signatures are deterministic, so a job that is retried signs the
-// same facts into the same bytes and its result can be compared and de-duplicated; and signing needs no
-// randomness that could fail. `EdDSA` and not `Ed25519` (RFC 9864) in `alg`: more verifiers know it.
+// Ed25519 (RFC 8037) is used instead of ES256 because its signatures are deterministic: a retried job
+// produces the same bytes, which can be compared and de-duplicated, and signing needs no randomness. `alg` is
+// `EdDSA` instead of `Ed25519` (RFC 9864), since more verifiers support it.
 const algorithm = 'EdDSA';
 
 const base64Url32 = z.base64url().length(43, { error: 'expected 32 bytes in base64url (43 characters)' });
@@ -49,13 +49,18 @@ export type SigningKeys = {
   readonly jwks: PublicJwks;
 };
 
-/** Where the keys are, and whether they may be made there when the file is absent. `text`: the keys themselves. */
+/**
+ * The key file's path, and whether it may be created if absent. `text` holds the keys if they were given
+ * inline.
+ */
 export type KeysFile = { readonly path: string; readonly createIfAbsent?: boolean; readonly text?: string };
 
 /**
- * The keys of a configuration. They are made only in `LASTRO_HOME`, beside an embedded database: where an operator
- * names a file, its absence is a secret that was not mounted, and making keys would let every replica sign with its own.
- * @throws ExpectedError if CERTIFICATE_KEYS is neither JSON nor a file. It may be the keys themselves, so it is not quoted.
+ * Locates the configured signing keys. They are generated only in `LASTRO_HOME` with an embedded database. A
+ * configured file that is missing is an unmounted secret, and generating keys would give every replica its
+ * own.
+ * @throws ExpectedError if CERTIFICATE_KEYS is neither JSON nor a file. The value may be the keys, so it is
+ * not quoted.
  */
 export const signingKeysFile = ({
   CERTIFICATE_KEYS: given,
@@ -72,7 +77,7 @@ export const signingKeysFile = ({
     : { path: given, createIfAbsent: false };
 };
 
-/** The public half of the keys, for `/.well-known/jwks.json` and for whoever verifies offline. */
+/** Returns the public keys, for `/.well-known/jwks.json` and offline verification. */
 export const publicJwks = (keys: SigningKeys): PublicJwks => keys.jwks;
 
 const withoutPrivateHalf = ({ d: _, ...publicHalf }: StoredJwk): PublicJwk => publicHalf;
@@ -132,7 +137,7 @@ const importKeys = async (stored: readonly StoredJwk[], path: string): Promise<S
     privateKey,
     jwks: { keys: stored.map(withoutPrivateHalf) },
   };
-  // A private half that does not belong to the public one would sign what nobody can verify.
+  // Check that the private key matches the public one; otherwise its signatures could not be verified.
   const probe = await signJws({ keys, type: 'probe' }, 'probe');
   if (!(await verifyJws({ jwks: keys.jwks, type: 'probe' }, probe)).valid)
     throw new ExpectedError(
@@ -189,10 +194,10 @@ export const loadSigningKeys = async (
 };
 
 /**
- * Puts a new key first in the file: it signs from now on. The older keys stay and verify, without their private
- * half: a retired key can never sign again. Processes that run keep the keys they loaded until they load again.
- * @returns the new keys.
- * @throws ExpectedError when the file is absent or damaged, or another rotation holds its lock file.
+ * Adds a new signing key at the start of the file. Older keys stay for verification, but their private parts
+ * are deleted. Running processes use the keys that they loaded until they reload.
+ * @returns the new keys
+ * @throws ExpectedError if the file is absent or damaged, or another rotation holds its lock file
  */
 export const rotateSigningKeys = async (path: string, now = new Date()): Promise<SigningKeys> => {
   const lock = `${path}.lock`;
@@ -233,7 +238,8 @@ export const signJws = async (
 ): Promise<string> => {
   const header = JSON.stringify({ alg: algorithm, kid: keys.kid, typ: type });
   const signed = `${base64Url(header)}.${base64Url(payload)}`;
-  // Not by jose, which verifies: WebCrypto signs in another thread, and going there costs twice the signature.
+  // Signs with node:crypto instead of jose, whose WebCrypto call switches threads at twice the cost of the
+  // signature.
   return `${signed}.${sign(null, Buffer.from(signed), keys.privateKey).toString('base64url')}`;
 };
 
@@ -249,7 +255,10 @@ const invalid = (code: Extract<VerifiedJws, { valid: false }>['code'], message: 
   message,
 });
 
-/** Checks a compact JWS that `signJws` made against public keys. A JWS that does not verify is an answer, not an error. */
+/**
+ * Verifies a compact JWS from `signJws` against public keys. An invalid JWS is returned as a result, not
+ * thrown.
+ */
 export const verifyJws = async (
   { jwks, type }: { jwks: PublicJwks; type: string },
   jws: string,

@@ -3,9 +3,9 @@ import { awsRequests } from '../proxy.ts';
 import type { AwsCredentials } from './sigv4.ts';
 
 /**
- * What requests are signed with, asked for each time: `credentials` where they are given, else the SDK's own chain
- * (environment, profile, container, instance), which keeps them and fetches new ones before they expire. Without a
- * client of the SDK around it, it loads in a sixth of the time and of the memory.
+ * Returns a provider of AWS credentials: `credentials` if given, otherwise the SDK's chain (environment,
+ * profile, container, instance), which caches and refreshes them. Without an SDK client it loads in a sixth
+ * of the time and memory.
  */
 export const awsCredentials = ({
   region,

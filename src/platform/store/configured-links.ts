@@ -4,8 +4,8 @@ import { installationSecret } from '../security/installation-secrets.ts';
 import type { LinkKeys } from './links.ts';
 
 /**
- * What signs links to the objects of a directory store (`LINK_SECRET`), and where they lead: to `PUBLIC_URL`, or
- * relative to the API that gives them out. undefined: the store is on S3, which signs its own.
+ * Returns the signing key (`LINK_SECRET`) and base URL for a directory store's links. Without `PUBLIC_URL`
+ * they are relative to the API. Returns undefined for S3, which signs its own links.
  */
 export const openConfiguredLinks = async (
   config: Config,

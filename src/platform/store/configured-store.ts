@@ -7,8 +7,8 @@ import type { OpenedStore } from './store.ts';
 type StoreSettings = Pick<Config, 'OBJECT_STORE' | 'LASTRO_HOME' | 'AWS_REGION' | 'AWS_ENDPOINT_URL'>;
 
 /**
- * The object store that the settings name: `OBJECT_STORE`, else a folder in LASTRO_HOME. `links` is what signs links
- * to a directory's objects, for who gives them out.
+ * Opens the configured object store: `OBJECT_STORE`, or else a folder in LASTRO_HOME. Callers that issue
+ * signed links to a directory store pass `links`.
  */
 export const openConfiguredStore = (
   config: StoreSettings,

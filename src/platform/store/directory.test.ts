@@ -58,7 +58,7 @@ describe('directory store', () => {
   });
 
   it('says that the disk is full, and leaves no part of the object', async () => {
-    // A real full disk where the kernel lets us mount one, else the process's own limit of file sizes.
+    // Uses a really full tmpfs if the kernel allows mounting one, otherwise a file size limit.
     const script = `
       import { openDirectoryStore } from ${JSON.stringify(new URL('./directory.ts', import.meta.url).href)};
       import { readdirSync } from 'node:fs';

@@ -64,8 +64,8 @@ export const directoryPath = (storeUrl: string, key: string): string => {
 type Root = { readonly root: string; readonly url: string };
 
 /**
- * The path of a key, whose folders exist and lie inside the root: a symbolic link that leads out is refused, so
- * that nobody who can make one inside the store reads or writes outside it.
+ * Returns the path of a key whose folders exist. Rejects a symbolic link that leads out of the root, so that
+ * a link inside the store cannot be used to read or write outside it.
  */
 const locate = async (at: Root, key: string): Promise<string> => {
   const path = join(at.root, ...key.split('/'));
@@ -107,8 +107,8 @@ const linkFree = async (at: Root, key: string, temporary: string, path: string):
 };
 
 /**
- * Makes the folders of a key, and has each new one's name on disk before a file in it counts as stored. The
- * deepest folder that is there is checked first: nothing is made through a link that leads out.
+ * Creates a key's folders and fsyncs their parents, so that a stored file survives a crash. The deepest
+ * existing folder is checked first, so nothing is created through a link that leads out of the root.
  */
 const makeFolders = async (at: Root, key: string): Promise<void> => {
   const folder = dirname(join(at.root, ...key.split('/')));
@@ -156,7 +156,10 @@ const get = async (
   return { size: end - start, bytes: () => readRange(at, key, path, start, end), stream };
 };
 
-/** Each read is a turn of Node's thread pool: by the default, 64 KiB, they take as long as what is done with the bytes. */
+/**
+ * Read size. Each read is a round trip to Node's thread pool, and at the default 64 KiB they cost as much as
+ * processing the bytes.
+ */
 const readAtOnce = 1 << 18;
 
 const readRange = async (
@@ -224,7 +227,7 @@ const explain = (at: Root, key: string, error: unknown): unknown => {
     case 'ENOENT':
     case 'ELOOP':
       return new ObjectNotFoundError(key, at.url);
-    // EFBIG: a quota of the process (ulimit) rather than of the disk; for the caller the same thing.
+    // EFBIG is the process's file size limit (ulimit), which callers treat like a full disk.
     case 'ENOSPC':
     case 'EDQUOT':
     case 'EFBIG':

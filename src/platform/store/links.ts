@@ -8,12 +8,15 @@ export const maxLinkSeconds = 7 * 24 * 3600;
 export const linkPath = '/v1/objects/';
 
 export type LinkKeys = {
-  /** At least 32 bytes. Every process that signs or verifies has the same. */
+  /** The signing secret: at least 32 bytes, and the same in every process. */
   readonly secret: Uint8Array;
   readonly clock: () => Date;
 };
 
-/** @throws RangeError for a life that is not a whole number of seconds from 1 to seven days. */
+/**
+ * Validates a link's lifetime. @throws RangeError unless it is a whole number of seconds, from 1 to seven
+ * days
+ */
 export const checkExpiry = (seconds: number): number => {
   if (!Number.isInteger(seconds) || seconds < 1 || seconds > maxLinkSeconds) {
     throw new RangeError(`expected a link's life of 1 to ${maxLinkSeconds} whole seconds, found ${seconds}`);
@@ -39,15 +42,15 @@ export const linkSigner = ({ secret, clock, baseUrl }: LinkKeys & { readonly bas
   };
 };
 
-/** What a signed link names, where it holds. */
+/** The result of verifying a signed link: its contents, or why it was rejected. */
 export type SignedPath =
   | { readonly key: string; readonly filename?: string; readonly holder?: string }
   | 'invalid'
   | 'expired';
 
 /**
- * Checks the path and query of a request (`/v1/objects/…?expires=…&signature=…`), for the route that serves
- * objects. The signature is compared before the expiry, in constant time: a forged link learns nothing.
+ * Verifies a request's path and query (`/v1/objects/…?expires=…&signature=…`). The signature is compared in
+ * constant time and before the expiry, so a forged link reveals nothing.
  */
 export const verifySignedPath = ({ secret, clock }: LinkKeys, pathAndQuery: string): SignedPath => {
   const [path = '', search = ''] = pathAndQuery.split('?', 2);
@@ -71,7 +74,7 @@ export const verifySignedPath = ({ secret, clock }: LinkKeys, pathAndQuery: stri
   return clock().getTime() < Number(expires) * 1000 ? { key, filename, holder } : 'expired';
 };
 
-// JSON keeps the parts apart: no key and file name can be shifted into each other.
+// JSON encoding keeps the fields unambiguous, so characters cannot be moved between key and file name.
 const sign = (
   secret: Uint8Array,
   key: string,

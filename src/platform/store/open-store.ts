@@ -6,13 +6,16 @@ import type { OpenedStore } from './store.ts';
 
 export type StoreDeps = {
   readonly s3?: S3Options;
-  /** For links to a directory's objects, which our API serves at `baseUrl`. Absent: asking for one is an error. */
+  /**
+   * Keys for signing links to a directory store, which the API serves at `baseUrl`. Without them, `signedUrl`
+   * throws.
+   */
   readonly links?: LinkKeys & { readonly baseUrl: string };
 };
 
 /**
- * Opens the object store at `file:///folder` or `s3://bucket/prefix`. `s3://bucket?region=us-east-1`: a bucket of another
- * region than the settings'.
+ * Opens the object store at `file:///folder` or `s3://bucket/prefix`. A query such as `?region=us-east-1`
+ * overrides the configured region.
  * @throws Error for any other URL
  */
 export const openStore = async (url: string, deps: StoreDeps = {}): Promise<OpenedStore> => {
@@ -26,7 +29,7 @@ export const openStore = async (url: string, deps: StoreDeps = {}): Promise<Open
   }
   if (url.startsWith('s3://')) {
     if (!deps.s3) throw new Error(`opening ${url} needs a region; none was given`);
-    // The AWS SDK takes a quarter of a second to load: only who uses S3 pays for it.
+    // Imported lazily, since the AWS SDK takes a quarter of a second to load.
     const { openS3Store } = await import('./s3.ts');
     const [place = url, query] = url.split('?');
     const region = new URLSearchParams(query).get('region') ?? deps.s3.region;

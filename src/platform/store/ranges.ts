@@ -15,7 +15,7 @@ export const sliceRange = (
   return { start: range.start, end: Math.min(range.end ?? size, size) };
 };
 
-/** The part of the range's check that needs no size. @throws RangeError */
+/** Validates a range's bounds without knowing the object's size. @throws RangeError */
 export const checkRange = (key: string, range: NonNullable<GetOptions['range']>): void => {
   const { start, end } = range;
   const whole = Number.isSafeInteger(start) && (end === undefined || Number.isSafeInteger(end));

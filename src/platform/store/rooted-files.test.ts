@@ -62,7 +62,7 @@ it('follows no link, whichever part of the path it is', () => {
   for (const [folder, name] of [
     ['a/', 'link.json'],
     ['linked/b/', 'x.json'],
-    // One that leads nowhere else, too: what is listed has one name.
+    // A link that stays inside the root is rejected too, so that each file has only one name.
     ['a/within/', 'x.json'],
   ] as const) {
     expect(() => read(folder, name), folder + name).toThrow(refused);
@@ -86,7 +86,7 @@ it('keeps few folders open', () => {
 });
 
 it('gives nothing from outside while a folder on the way is swapped for a link, again and again', async () => {
-  // A thread that swaps as fast as it can, without a pause that a check could fall into.
+  // A thread swaps the folder and a link as fast as it can, to provoke a check-then-open race.
   const swap = new Worker(
     `const { renameSync, symlinkSync, unlinkSync } = require('node:fs');
      const { workerData: { folder, outside } } = require('node:worker_threads');
@@ -101,7 +101,7 @@ it('gives nothing from outside while a folder on the way is swapped for a link, 
   const seen = new Set<string>();
   const started = Date.now();
   for (let turn = 0; seen.size < 2 || turn < 3_000; turn++) {
-    // A new one each time: an open folder stays the one that it was.
+    // Use a new instance each time, since a cached descriptor keeps pointing to the original folder.
     const fresh = openRootedFiles(root);
     try {
       const file = fresh.openFile('a/b/', 'x.json');
@@ -118,6 +118,6 @@ it('gives nothing from outside while a folder on the way is swapped for a link, 
   try {
     renameSync(join(root, 'a.kept'), join(root, 'a'));
   } catch {
-    // It was stopped with the folder in its place.
+    // The thread was stopped while the folder had its original name.
   }
 }, 90_000);

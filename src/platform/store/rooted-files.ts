@@ -2,30 +2,37 @@ import { closeSync, constants, openSync } from 'node:fs';
 import { codeOf, messageOf } from '../../shared/errors.ts';
 
 /**
- * Opens files and folders under one folder, and nothing that a symbolic link leads to, whoever may change the folders
- * meanwhile: what is checked and what is opened is one thing.
+ * Opens files and folders under one root without following symbolic links. The check and the open are one
+ * step, so it is safe even if the folders change concurrently.
  */
 export type RootedFiles = {
   /**
-   * A descriptor to read from, the caller's to close. `folder` is relative, with `/` at its end; empty for the root.
+   * Opens a file for reading and returns a descriptor that the caller must close. `folder` is relative and
+   * ends in `/`, or is empty for the root.
    * @throws Error that names the file
    */
   readonly openFile: (folder: string, name: string) => number;
-  /** Calls `look` with a path of the folder that holds as long as the call, whatever becomes of its name. @throws Error */
+  /**
+   * Calls `look` with a path to the folder that stays valid during the call, even if the folder is renamed.
+   * @throws Error
+   */
   readonly inFolder: <T>(folder: string, look: (path: string) => T) => T;
   readonly close: () => void;
 };
 
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
 
-// A pipe in a file's place must not stop the reader until somebody writes into it.
+// O_NONBLOCK keeps a named pipe from blocking the reader until something writes to it.
 const asFile = O_RDONLY | O_NONBLOCK;
 const asFolder = O_RDONLY | O_DIRECTORY;
 
-/** Of `<sys/fcntl.h>` on macOS: no component of the path may be a link. Node has no name for it. */
+/**
+ * macOS's O_NOFOLLOW_ANY (`<sys/fcntl.h>`): no component of the path may be a link. Node has no constant for
+ * it.
+ */
 const noFollowAny = 0x20000000;
 
-/** `root` is absolute, its own links resolved. It is opened when it is first needed. */
+/** Opens a root folder lazily. `root` must be absolute, with its symbolic links resolved. */
 export const openRootedFiles = (root: string): RootedFiles => {
   const { openFile, inFolder, close } =
     process.platform === 'darwin' ? rootedByFlag(root) : rootedByDescriptor(root);
@@ -43,7 +50,7 @@ export const openRootedFiles = (root: string): RootedFiles => {
   };
 };
 
-/** The system's own message, but for the path, which is one of ours. */
+/** Rewrites a system error to name the real path instead of the internal one that was opened. */
 const explain = (path: string, error: unknown): Error => {
   const code = codeOf(error);
   if (code === '') return error instanceof Error ? error : new Error(String(error));
@@ -57,19 +64,19 @@ const explain = (path: string, error: unknown): Error => {
 const rootedByFlag = (root: string): RootedFiles => ({
   openFile: (folder, name) => openSync(`${root}/${folder}${name}`, asFile | noFollowAny),
   inFolder: (folder, look) => {
-    // What is listed through a link that comes after this cannot be opened later.
+    // If a link is swapped in after this check, files listed through it still cannot be opened.
     closeSync(openSync(`${root}/${folder}`, asFolder | noFollowAny));
     return look(`${root}/${folder}`);
   },
   close: () => {},
 });
 
-/** Folders kept open; files of one folder mostly follow one another. */
+/** Max folder descriptors to cache. Files of one folder are usually read consecutively. */
 const keptFolders = 32;
 
 /**
- * Node has no `openat`; on Linux a path under `/proc/self/fd/<descriptor>` is one. Each folder on the way is opened in
- * the one before it, without following links.
+ * Emulates `openat`, which Node lacks, with Linux's `/proc/self/fd/<descriptor>` paths. Each folder is opened
+ * relative to its parent, without following links.
  */
 const rootedByDescriptor = (root: string): RootedFiles => {
   const open = new Map<string, number>();
@@ -94,7 +101,7 @@ const rootedByDescriptor = (root: string): RootedFiles => {
     open.clear();
   };
 
-  /** As `folderOf`, with few of them open. */
+  /** Like `folderOf`, but first empties the cache if it is full. */
   const fewOpen = (path: string): number => {
     if (open.size > keptFolders && !open.has(path)) close();
     return folderOf(path);

@@ -30,7 +30,7 @@ const standIn = async (options: PlainS3Options = {}) => {
   return server;
 };
 
-/** A server that answers as the test says. */
+/** Starts a server with the test's own request handler, and returns its URL. */
 const serve = async (listener: RequestListener): Promise<string> => {
   const server = createServer(listener).listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
@@ -55,7 +55,7 @@ const readAll = async (
     maxBytes: 1_000_000,
     onContent: (index, bytes, length) => {
       contents.set(key(index), bytes.toString('utf8', 0, length));
-      // The receiver may overwrite what it is given, and the byte after it.
+      // The callback may overwrite the content and the byte after it.
       bytes.fill(0xff, 0, length + 1);
     },
     onFailure: (index, error) => failures.set(key(index), `${error.name}: ${error.message}`),
@@ -96,14 +96,14 @@ it('retries throttling, server errors, resets and answers that end early, and gi
       response.writeHead(200, { 'content-length': body.length });
       response.write(body.slice(0, 1_000), () => request.socket.destroy());
     } else if (count % 5 === 3) {
-      // Without a length, only the listing tells that this is not all.
+      // Without Content-Length, only the listed size reveals the truncation.
       response.writeHead(200, { connection: 'close' });
       response.end(body.slice(0, 2_000));
     } else response.end(body);
   });
   const hopeless = readAll(openBulk(endpoint), [{ key: 'always', size: 3 }]);
   const objects = Array.from({ length: 16 }, (_, n) => ({ key: `k${n}`, size: body.length }));
-  // Bad luck may meet one of them six times: the next call takes what is left, as the next run would.
+  // An object may by chance fail all six attempts, so repeat for the rest, as the next run would.
   const found = new Map<string, string>();
   for (let turn = 0; turn < 10 && found.size < objects.length; turn++) {
     const left = objects.filter(({ key }) => !found.has(key));

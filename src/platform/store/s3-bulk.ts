@@ -20,50 +20,52 @@ export type BulkObject = Pick<StoredObject, 'key' | 'size' | 'etag'>;
 
 export type BulkRead = {
   readonly count: number;
-  /** From 0, below `count`; asked for when its turn comes. */
+  /** Returns the object at an index from 0 to `count - 1`. Called just before that object is fetched. */
   readonly object: (index: number) => BulkObject;
   /** Only this many bytes of a larger object are fetched. */
   readonly maxBytes: number;
-  /** The content is `bytes[0, length)`, and the receiver's until it returns; so is the byte after it. */
+  /**
+   * Receives an object's content in `bytes[0, length)`. The buffer is reused after the call; until then the
+   * callback may overwrite the content and the byte after it.
+   */
   readonly onContent: (index: number, bytes: Buffer, length: number) => void;
   /**
-   * The object could not be read: ObjectNotFoundError, ObjectChangedError where it is not the one that was listed, or
-   * what the last attempt said. The others go on.
+   * Called if an object cannot be read, with ObjectNotFoundError, ObjectChangedError (changed since the
+   * listing) or the last attempt's error. Other objects are still read.
    */
   readonly onFailure: (index: number, error: Error) => void;
 };
 
 export type S3Bulk = {
   /**
-   * Fetches the objects, in no promised order; several calls share the connections. Resolves when each was handed over
-   * or failed.
-   * @throws what `onContent` throws; the rest of the call's objects is then left
+   * Fetches the objects in any order. Concurrent calls share the connections. Resolves when every object was
+   * delivered or has failed.
+   * @throws the error of `onContent`; the call's remaining objects are then skipped
    */
   readonly read: (work: BulkRead) => Promise<void>;
-  /** Breaks off what is under way. */
+  /** Aborts the reads in progress. */
   readonly close: () => Promise<void>;
 };
 
 export type S3BulkDeps = {
   readonly location: S3Location;
   readonly region: string;
-  /** Asked for each request. */
+  /** Returns the current credentials. Called for each request. */
   readonly credentials: () => AwsCredentials;
   readonly connections: number;
   readonly clock: () => Date;
 };
 
 /**
- * Reads many small objects at once, near what undici's dispatcher costs alone. Each connection asks for its next object
- * while it hands the last one over, so that nothing is made for an object but its request: no promise, no stream, no
- * timer. What fails in passing is tried again by the connection itself, which waits before it does: the more S3
- * throttles, the fewer connections ask.
+ * Reads many small objects concurrently, at little more than the cost of undici's dispatcher. Each connection
+ * requests its next object as it delivers the last, with no promise, stream or timer per object. A connection
+ * retries transient failures itself after a back-off, so throttling reduces concurrency.
  *
- * An object that was written again since it was listed is noticed by its ETag (`If-Match`, and the answer's own), by its
- * length where there is none; one that arrives cut short, by its length.
+ * An object that changed since the listing is detected by its ETag (`If-Match` and the response's), or by its
+ * length if it has none. A truncated response is detected by its length.
  */
 export const openS3Bulk = (deps: S3BulkDeps): S3Bulk => {
-  /** Those that have objects to take yet, and all that have not ended. */
+  /** `queue` holds the reads that still have objects to start, and `open` all unfinished reads. */
   const queue: OpenRead[] = [];
   const open = new Set<OpenRead>();
   const idle: (() => void)[] = [];
@@ -131,7 +133,7 @@ type OpenRead = {
 
 type Task = { readonly read: OpenRead; readonly index: number; readonly object: BulkObject };
 
-/** One buffer for whatever arrived last: it grows to the largest object. */
+/** Returns a function that joins chunks in one reused buffer, which grows to fit the largest object. */
 const openScratch = () => {
   let buffer = Buffer.allocUnsafeSlow(256 * 1024);
   return (chunks: readonly Buffer[], length: number): Buffer => {
@@ -147,13 +149,13 @@ type Lane = S3BulkDeps & {
   readonly sign: ReturnType<typeof getSigner>;
   readonly scratch: ReturnType<typeof openScratch>;
   readonly take: () => Task | undefined;
-  /** Hands one over, or nothing where its read has ended. */
+  /** Delivers a task's result, unless its read has already ended. */
   readonly settle: (task: Task, deliver: () => void) => void;
-  /** Called when there is nothing to take; `wake` begins anew. */
+  /** Parks the connection when there is no work. Calling `wake` resumes it. */
   readonly rest: (wake: () => void) => void;
 };
 
-/** One connection: asks, hands over, asks for the next; one object at a time. */
+/** Runs one connection's loop: requests an object, delivers it, and requests the next. */
 const runLane = ({ location, credentials, clock, client, sign, scratch, take, settle, rest }: Lane): void => {
   let task: Task;
   let turn = 1;
@@ -217,7 +219,7 @@ const runLane = ({ location, credentials, clock, client, sign, scratch, take, se
     onResponseData: (controller, chunk) => {
       filled += chunk.length;
       if (isBody(status) && filled > expected()) controller.abort(changed());
-      // Of a refusal only the beginning is read by anyone.
+      // Only the start of an error response is kept.
       else if (isBody(status) || filled <= 16 * 1024) chunks.push(chunk);
     },
     onResponseEnd: () => {

@@ -16,7 +16,10 @@ import {
 import { type AwsCredentials, encodeS3Path, encodeS3Query, getSigner } from './sigv4.ts';
 import type { GetOptions, ObjectBody } from './store.ts';
 
-/** Bodies up to this size arrive whole before `get` answers (and are retried whole); larger ones are streamed. */
+/**
+ * Bodies up to this size are buffered before `get` resolves, so they can be retried. Larger ones are
+ * streamed.
+ */
 const bufferedBytes = 4 * 1024 * 1024;
 
 export type S3GetDeps = {
@@ -27,7 +30,7 @@ export type S3GetDeps = {
 };
 
 type Wanted = {
-  /** For messages. */
+  /** The key or prefix, for error messages. */
   readonly what: string;
   readonly path: string;
   readonly query?: string;
@@ -35,9 +38,15 @@ type Wanted = {
 };
 
 export type S3Get = {
-  /** @throws ObjectNotFoundError; RangeError; Error for what S3 refuses, or what failed as often as it is tried */
+  /**
+   * Gets an object. @throws ObjectNotFoundError; RangeError; Error if S3 rejects the request or all attempts
+   * fail
+   */
   readonly get: (key: string, options?: GetOptions) => Promise<ObjectBody>;
-  /** One page of a listing; its prefix, folders and keys are relative to the place. @throws Error as `get` */
+  /**
+   * Gets one page of a listing. Its prefix, folders and keys are relative to the store's prefix. @throws
+   * Error as `get`
+   */
   readonly list: (request: ListRequest, signal?: AbortSignal) => Promise<ListPage>;
   readonly close: () => Promise<void>;
 };
@@ -45,7 +54,7 @@ export type S3Get = {
 /** GETs of S3 without the SDK. Throttling, server errors and broken connections are retried with growing, jittered waits. */
 export const openS3Get = ({ location, region, credentials, clock }: S3GetDeps): S3Get => {
   const pool = new Pool(location.origin, {
-    // Objects by the thousand are read by s3-bulk.ts.
+    // Bulk reads of thousands of objects use s3-bulk.ts instead of this pool.
     connections: 192,
     headersTimeout: idleTimeoutMs,
     bodyTimeout: idleTimeoutMs,
@@ -106,7 +115,7 @@ export const openS3Get = ({ location, region, credentials, clock }: S3GetDeps): 
 const relativeTo = (prefix: string, { objects, folders, ...page }: ListPage): ListPage => ({
   ...page,
   objects: objects
-    // A console makes "folders" as empty objects whose key ends in a slash; they are nobody's data.
+    // Skip the empty objects with a trailing slash that the AWS console creates as "folders".
     .filter(({ key }) => !key.endsWith('/'))
     .map((object) => ({ ...object, key: object.key.slice(prefix.length) })),
   folders: folders.map((folder) => folder.slice(prefix.length)),

@@ -48,7 +48,7 @@ it('asks again for a page that is refused, broken off or cut short', async () =>
     if (count === 1) response.writeHead(503).end('<Error><Code>SlowDown</Code></Error>');
     else if (count === 2) request.socket.destroy();
     else if (count === 3) {
-      // Without a length, only the end of the document tells that this is not all.
+      // Without Content-Length, only the missing closing tag reveals the truncation.
       response.writeHead(200, { connection: 'close' }).end(whole.slice(0, 200));
     } else response.end(whole);
   }).listen(0, '127.0.0.1');

@@ -2,11 +2,11 @@ import { TruncatedError } from './s3-responses.ts';
 import type { StoredObject } from './store.ts';
 
 export type ListRequest = {
-  /** What the keys begin with. */
+  /** The key prefix to list. */
   readonly prefix: string;
-  /** What lies below a further slash is shown as folders. */
+  /** Groups keys with a further slash into folders. */
   readonly byFolder?: boolean;
-  /** Where the page before ended. */
+  /** The continuation token of the previous page. */
   readonly token?: string;
 };
 
@@ -14,7 +14,7 @@ export type ListPage = {
   readonly objects: readonly StoredObject[];
   /** With `byFolder`: prefixes that end in a slash. */
   readonly folders: readonly string[];
-  /** Present: there is more. */
+  /** The continuation token, present if there are more pages. */
   readonly token?: string;
 };
 
@@ -27,10 +27,9 @@ export const listParameters = ({ prefix, byFolder, token }: ListRequest): Record
 });
 
 /**
- * Reads an answer of `ListObjectsV2`. S3 writes these by machine, without attributes, comments or CDATA, so that
- * looking for the tags is enough, and no tree of it need be built. Each character is looked at a few times at most,
- * whatever the server sends.
- * @throws TruncatedError where the end is missing; Error for what is no listing
+ * Parses a `ListObjectsV2` response. S3's XML has no attributes, comments or CDATA, so searching for tags is
+ * enough and no tree is built. It runs in linear time on any input.
+ * @throws TruncatedError if the end is missing; Error if it is not a listing
  */
 export const parseListPage = (xml: string): ListPage => {
   if (!/^(?:<\?xml[^>]*\?>\s*)?<ListBucketResult[\s>]/.test(xml)) {
@@ -56,7 +55,7 @@ export const parseListPage = (xml: string): ListPage => {
   };
 };
 
-/** What stands between the tags of each element of that name, in order. */
+/** Returns the contents of each element with this name, in order. */
 const elements = (xml: string, name: string): string[] => {
   const [open, close] = [`<${name}>`, `</${name}>`];
   const found: string[] = [];

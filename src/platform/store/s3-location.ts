@@ -3,19 +3,21 @@ import { checkKey } from './keys.ts';
 /** Where the requests for a bucket's objects are sent. */
 export type S3Location = {
   readonly bucket: string;
-  /** Before every key: empty, or ends in a slash. */
+  /** The prefix of every key: empty, or ending in a slash. */
   readonly prefix: string;
   /** `s3://bucket/prefix`, for messages and links. */
   readonly storeUrl: string;
-  /** The bucket is in the path, not in the host's name. */
+  /** True for path-style addressing, with the bucket in the path instead of the host name. */
   readonly byPath: boolean;
-  /** `https://bucket.s3.sa-east-1.amazonaws.com`, or the stand-in's. */
+  /** The request origin, such as `https://bucket.s3.sa-east-1.amazonaws.com` or a custom endpoint. */
   readonly origin: string;
-  /** What stands before the key in the path: empty, or `/bucket` where the host does not carry it. */
+  /** The request path before the key: empty, or `/bucket` for path-style addressing. */
   readonly basePath: string;
 };
 
-/** @throws Error unless the URL is `s3://bucket/prefix`; BadKeyError for a prefix that no key can have */
+/**
+ * Parses an S3 store URL. @throws Error unless it is `s3://bucket/prefix`; BadKeyError for an invalid prefix
+ */
 export const s3Location = (
   url: string,
   { region, endpoint }: { region: string; endpoint?: string },

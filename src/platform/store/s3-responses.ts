@@ -12,29 +12,29 @@ export const maxGetAttempts = 6;
  */
 export const idleTimeoutMs = 30_000;
 
-/** Before the attempt after attempt `turn` (from 1): growing, and jittered, so that many readers don't come back at once. */
+/** Returns the delay after a failed attempt (counted from 1): exponential back-off with jitter. */
 export const retryWaitMs = (turn: number): number => Math.random() * Math.min(5_000, 50 * 2 ** turn);
 
-/** What the client says when it was used wrongly or is closed: the same again would end the same. */
+/** undici's codes for misuse or a closed client, which a retry would not fix. */
 const final = ['UND_ERR_INVALID_ARG', 'UND_ERR_CLOSED', 'UND_ERR_DESTROYED', 'UND_ERR_ABORTED'];
 const broken = ['ECONNRESET', 'ECONNREFUSED', 'EPIPE', 'ETIMEDOUT', 'EAI_AGAIN'];
 
-/** Whether the failure is the connection's, and another attempt may pass. */
+/** Whether an error is a connection failure, so that a retry may succeed. */
 export const isTransient = (error: Error): boolean => {
   const code = codeOf(error);
   return (
     error instanceof TruncatedError ||
     (code.startsWith('UND_ERR_') && !final.includes(code)) ||
-    // undici's parser names its own errors so: bytes that are no HTTP, or an answer that ends in the middle.
+    // undici's parser errors, for invalid HTTP or a truncated response.
     code.startsWith('HPE_') ||
     broken.includes(code)
   );
 };
 
-/** Whether S3 asks to come again: throttling, and failures of its own. */
+/** Whether a status is retryable: throttling or a server error. */
 export const isBusy = (status: number): boolean => status >= 500 || status === 429;
 
-/** Less arrived than there is. */
+/** The response body was shorter than expected. */
 export class TruncatedError extends Error {
   constructor(expected: string, found: number) {
     super(`expected ${expected}, found ${found} bytes`);
@@ -42,7 +42,7 @@ export class TruncatedError extends Error {
   }
 }
 
-/** The object is not the one that the listing showed. */
+/** The object has changed since it was listed. */
 export class ObjectChangedError extends Error {
   constructor(key: string, storeUrl: string) {
     super(`${JSON.stringify(key)} in ${storeUrl} was written again since it was listed`);

@@ -22,18 +22,18 @@ import { ObjectExistsError, type OpenedStore, type PutBody, type Store, type Sto
 
 export type S3Options = {
   readonly region: string;
-  /** In place of AWS: a local stand-in. The bucket then goes into the path. */
+  /** A custom endpoint instead of AWS, such as a local emulator. It implies path-style addressing. */
   readonly endpoint?: string;
   /** Default: the SDK's chain (environment, profile, container, instance). */
   readonly credentials?: AwsCredentials;
-  /** Sockets of bulk reads. */
+  /** Number of connections for bulk reads. */
   readonly connections?: number;
   readonly clock?: () => Date;
 };
 
-/** 10,000 parts of this size: objects up to 78 GiB. */
+/** Multipart part size. With S3's limit of 10,000 parts, objects can be up to 78 GiB. */
 const partBytes = 8 * 1024 * 1024;
-/** Metadata that tells a write that its own earlier attempt arrived. */
+/** Metadata key by which a retried write recognises that its earlier attempt succeeded. */
 const writeIdHeader = 'lastro-write-id';
 
 /** Opens `s3://bucket/prefix`: PUT, multipart and DELETE by the SDK, GET and LIST by undici (see s3-get.ts). */
@@ -129,7 +129,7 @@ const putObject = async (
       // 409: another conditional write of this key is under way; S3 asks to try again.
       if (ifNoneMatch && status === 409 && whole && turn < 10) await sleep(Math.random() * 20 * turn);
       else if (!ifNoneMatch || status !== 412) throw error;
-      // The SDK retries a PUT whose answer was lost, and then finds the object that it wrote itself.
+      // If a PUT's response is lost, the SDK's retry gets 412 for the object that it wrote itself.
       else if (await wroteItself(client, target, writeId)) return { size };
       else throw new ObjectExistsError(key, storeUrl);
     }

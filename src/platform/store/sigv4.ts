@@ -10,11 +10,11 @@ const emptyHash = hash('sha256', '');
 export const hmac = (key: string | Buffer, text: string): Buffer =>
   createHmac('sha256', key).update(text).digest();
 
-/** The key that signs what is asked of a service on a day. */
+/** Derives the SigV4 signing key for a day, region and service. */
 export const signingKey = (secret: string, day: string, region: string, service: string): Buffer =>
   [day, region, service, 'aws4_request'].reduce<string | Buffer>(hmac, `AWS4${secret}`) as Buffer;
 
-/** RFC 3986: all but letters, digits and `-._~`. */
+/** Percent-encodes everything except letters, digits and `-._~` (RFC 3986). */
 const percentEncode = (text: string): string =>
   encodeURIComponent(text).replaceAll(
     /[!'()*]/g,
@@ -23,11 +23,11 @@ const percentEncode = (text: string): string =>
 
 const plainPath = /^[\w.~/-]*$/;
 
-/** The path of an object as S3 wants it in the request line and in the signature: each segment percent-encoded once. */
+/** Encodes an object's path for the request line and the signature: each segment is percent-encoded once. */
 export const encodeS3Path = (path: string): string =>
   plainPath.test(path) ? path : percentEncode(path).replaceAll('%2F', '/');
 
-/** A query as the signature wants it: sorted by name, encoded. */
+/** Builds a canonical query string for signing: percent-encoded and sorted by name. */
 export const encodeS3Query = (parameters: Readonly<Record<string, string>>): string =>
   Object.entries(parameters)
     .map(([name, value]) => `${percentEncode(name)}=${percentEncode(value)}`)
@@ -40,16 +40,16 @@ export const encodeS3Query = (parameters: Readonly<Record<string, string>>): str
  */
 export type SignGet = (credentials: AwsCredentials, now: Date, path: string, query?: string) => string[];
 
-/** All that is the same for every GET of one second. */
+/** The parts of a signature that are shared by all GETs within one second. */
 type Moment = {
   readonly second: number;
   readonly credentials: AwsCredentials;
   readonly key: KeyObject;
-  /** What follows the query in the canonical request. */
+  /** The part of the canonical request after the query. */
   readonly canonicalEnd: string;
-  /** What stands before the canonical request's hash in the string to sign. */
+  /** The part of the string to sign before the canonical request's hash. */
   readonly toSign: string;
-  /** What stands before the signature in the header. */
+  /** The part of the Authorization header before the signature. */
   readonly authorization: string;
   readonly headers: readonly string[];
 };
@@ -89,10 +89,9 @@ const sameCredentials = (a: AwsCredentials, b: AwsCredentials): boolean =>
   a.sessionToken === b.sessionToken;
 
 /**
- * Signs GET requests of S3 with AWS Signature Version 4 (in a header). The signing key depends on
- * secret, day, region and service only, and all but the path on the second: both are kept, so that a request costs two
- * digests. The SDK derives four HMACs per request and walks its middleware, which limits it to about 1,000 requests a
- * second on one core.
+ * Signs S3 GET requests with AWS Signature Version 4, in a header. The signing key is cached per day, and
+ * everything but the path and query per second, so a request costs two digests. The SDK derives four HMACs
+ * per request and runs its middleware, which limits it to about 1,000 requests a second on one core.
  */
 export const getSigner = (place: { readonly region: string; readonly host: string }): SignGet => {
   let cached: { id: string; key: KeyObject } | undefined;
@@ -100,7 +99,8 @@ export const getSigner = (place: { readonly region: string; readonly host: strin
   const keyOf = (secret: string, day: string): KeyObject => {
     const id = `${day}/${secret}`;
     if (cached?.id !== id) {
-      // As bytes it would be taken in anew for each request, which takes six times as long as the digest.
+      // Cached as a KeyObject, since raw bytes would be imported for each request, at six times the cost of
+      // the digest.
       cached = { id, key: createSecretKey(signingKey(secret, day, place.region, 's3')) };
     }
     return cached.key;

@@ -2,7 +2,10 @@ import { Counter } from 'prom-client';
 import type { Metrics } from '../metrics.ts';
 import { BadKeyError, ObjectExistsError, ObjectNotFoundError, type Store } from './store.ts';
 
-/** What a store answers to a question that was right to ask. */
+/**
+ * Whether an error is an expected outcome of the call, such as a missing object, and not a failure of the
+ * store.
+ */
 const isAnswer = (error: unknown): boolean =>
   error instanceof ObjectExistsError ||
   error instanceof ObjectNotFoundError ||
@@ -10,7 +13,7 @@ const isAnswer = (error: unknown): boolean =>
   error instanceof RangeError ||
   (error instanceof Error && error.name === 'AbortError');
 
-/** The same store, with its failures counted. */
+/** Wraps a store to count its failed calls in a metric. */
 export const measuredStore = (store: Store, metrics: Metrics): Store => {
   const errors = new Counter({
     name: 'lastro_store_errors_total',
@@ -18,7 +21,7 @@ export const measuredStore = (store: Store, metrics: Metrics): Store => {
     labelNames: ['operation'] as const,
     registers: [metrics],
   });
-  // `increase` cannot see the errors that a series starts with.
+  // Start each series at 0, since `increase` misses errors in a series' first sample.
   for (const operation of ['put', 'get', 'remove', 'list']) errors.inc({ operation }, 0);
   const count = (operation: string) => (error: unknown) => {
     if (!isAnswer(error)) errors.inc({ operation });

@@ -11,7 +11,7 @@ export type StoredObject = {
 };
 
 export type PutOptions = {
-  /** Refuse with ObjectExistsError where the key is taken; exactly one of many writers wins. */
+  /** Fails with ObjectExistsError if the key exists. Exactly one of several concurrent writers succeeds. */
   readonly ifNoneMatch?: boolean;
 };
 
@@ -38,15 +38,20 @@ export type PutBody = string | Uint8Array | AsyncIterable<Uint8Array>;
 export type Store = {
   /** `file:///folder` or `s3://bucket/prefix`, without a trailing slash. */
   readonly url: string;
-  /** Addresses under which the same objects were written before: the store was copied, or is a replica. */
+  /** Earlier URLs of the same objects, if the store was copied or is a replica. */
   readonly formerUrls?: readonly string[];
-  /** @throws ObjectExistsError with `ifNoneMatch`; StoreFullError; BadKeyError. */
+  /**
+   * Writes an object atomically. @throws ObjectExistsError with `ifNoneMatch`; StoreFullError; BadKeyError
+   */
   readonly put: (key: string, body: PutBody, options?: PutOptions) => Promise<{ readonly size: number }>;
-  /** @throws ObjectNotFoundError; BadKeyError; RangeError for a range that begins after the end. */
+  /**
+   * Reads an object. @throws ObjectNotFoundError; BadKeyError; RangeError for a range that starts beyond the
+   * end
+   */
   readonly get: (key: string, options?: GetOptions) => Promise<ObjectBody>;
   /** Every object whose key begins with `prefix` (plain text, not a folder), in no promised order. */
   readonly list: (prefix: string) => AsyncIterable<StoredObject>;
-  /** Removing what is not there succeeds. */
+  /** Deletes an object. Succeeds if it does not exist. */
   readonly remove: (key: string) => Promise<void>;
 };
 
@@ -54,18 +59,21 @@ export type SignOptions = {
   readonly expiresInSeconds: number;
   /** Name that the browser saves the object under. */
   readonly filename?: string;
-  /** Who it is for (`holderOf`). The directory store refuses the link after a withdrawal; S3 cannot. */
+  /**
+   * The link's recipient (`holderOf`). The directory store rejects the link after a withdrawal of their
+   * rights; S3 cannot.
+   */
   readonly holder?: string;
 };
 
-/** Makes a link that reads one object without further authority until it expires. */
+/** Creates a signed link that reads one object without credentials until it expires. */
 export type SignUrl = (key: string, options: SignOptions) => Promise<string>;
 
-/** A whole object that is text. @throws ObjectNotFoundError */
+/** Reads a whole object as UTF-8 text. @throws ObjectNotFoundError */
 export const readText = async (store: Store, key: string): Promise<string> =>
   (await (await store.get(key)).bytes()).toString('utf8');
 
-/** A store with what belongs to it but not to the port: signed links, and the end of its connections. */
+/** A `Store` together with its link signer and a function that closes its connections. */
 export type OpenedStore = {
   readonly store: Store;
   readonly signedUrl: SignUrl;

@@ -28,7 +28,7 @@ export type Scratch = {
 const maxUnpacked = (packed: number): number => Math.max(2 ** 30, 200 * packed);
 const maxArchiveDepth = 2;
 
-/** What archives carry beside their data. */
+/** Matches archive entries that are not data, such as READMEs, images and hidden files. */
 const notData =
   /(^|\/)(\.|__MACOSX\/|~\$|(readme|leia-?me|license)[^/]*$)|\.(pdf|docx?|md|html?|png|jpe?g|xml|ini|db)$/i;
 
@@ -64,7 +64,10 @@ async function* gunzip(file: LocalFile, limit: number): AsyncGenerator<Buffer> {
   }
 }
 
-/** The data files in a file: itself, or what it holds if it is a gzip or zip archive. The content decides. @throws FileError */
+/**
+ * Returns the file itself, or its data files if it is a gzip or zip archive (detected by content). @throws
+ * FileError
+ */
 export const unpack = async (
   scratch: Scratch,
   file: LocalFile,

@@ -16,17 +16,20 @@ export type PerColumn<Value> = Value | Readonly<Record<string, Value>>;
 /** What earlier files of the same table established about a column. */
 export type KnownColumn = Conventions & {
   readonly type?: ColumnType;
-  /** The type was inferred, so values that it cannot hold call for a wider one. Otherwise they do not fit. */
+  /**
+   * True if the type was inferred, so it is widened for values that it cannot hold. Otherwise such values are
+   * rejected.
+   */
   readonly widens?: boolean;
   readonly timeZone?: string;
 };
 
 export type KnownColumns = {
-  /** By the column's alias. */
+  /** Looks up a known column by its alias. */
   readonly column: (name: string) => KnownColumn;
-  /** Of the files in which the conventions were found. */
+  /** Separator of the earlier files in which the conventions were found. */
   readonly separator?: string;
-  /** A wider type is only reported, as `needs`. */
+  /** If true, types are never widened. The wider type is only reported in `needs`. */
   readonly keepsTypes?: boolean;
 };
 
@@ -39,7 +42,7 @@ export type ColumnOptions = {
   readonly types?: PerColumn<ColumnType>;
   readonly decimal?: PerColumn<DecimalMark>;
   readonly dateOrder?: PerColumn<DateOrder>;
-  /** The first of the hundred years that two-digit years stand for. */
+  /** First year of the 100-year window for two-digit years. */
   readonly centuryStart?: number;
   /** Accept values such as `2.02612E+11`, which otherwise count as shortened by a spreadsheet. */
   readonly scientific?: boolean;
@@ -57,27 +60,27 @@ export type Column = {
   readonly title: string;
   readonly alias?: string;
   readonly type: ColumnType;
-  /** Set if the values needed it. */
+  /** The decimal mark, set only if the values depend on one. */
   readonly decimal?: DecimalMark;
   readonly dateOrder?: DateOrder;
   /** The column's own values allow no other decimal mark or date order. */
   readonly proved?: true;
-  /** Set if a `timestamptz` has values without an offset. */
+  /** Time zone for `timestamptz` values that have no offset, if there are any. */
   readonly timeZone?: string;
   /** The wider type that some values need, if the column had to keep its own. */
   readonly needs?: ColumnType;
   readonly errorsAsNull?: true;
   readonly centuryStart?: number;
-  /** Values that lost their leading zeros get them back. */
+  /** Set for a CPF or CNPJ column whose lost leading zeros are restored. */
   readonly document?: DocumentKind;
   readonly scientific?: boolean;
   /** The first word for "no value" in a column of numbers or dates, such as `NULL`. */
   readonly missing?: string;
-  /** Text because the caller said so, whatever its values are. */
+  /** True if the caller declared the column as text, regardless of its values. */
   readonly declared?: true;
-  /** No row has a value, so the type says nothing. */
+  /** True if every value is empty, so the type is only a default. */
   readonly empty?: true;
-  /** Something that a reader of the result should know. */
+  /** A remark for the user about how the column was read. */
   readonly note?: string;
 };
 
@@ -119,7 +122,7 @@ const numberType = (
   if (scale === 0 && !isMoney) return whole > 18 ? 'string' : 'long';
   const isFixed = minScale === scale && (scale === 2 || (mark === ',' && scale > 2));
   const isExact = isMoney || (purpose === 'store' ? isFixed : mark === ',');
-  // More than 17 digits are more than any double was printed with.
+  // A double is never printed with more than 17 digits, so longer values need a decimal type.
   const isLong = purpose === 'store' && minScale === scale && whole + scale > 17;
   if (!(isExact && scale <= 10) && !isLong) return 'double';
   const places = Math.max(scale, 2);
@@ -185,14 +188,14 @@ const numberNote = (
   return mayBeDates ? `may be dates; see --type ${snakeCase(title)}=date` : undefined;
 };
 
-/** One column with all that its reading is decided from. */
+/** A column with all the inputs needed to decide how it is read. */
 type Subject = {
   readonly name: string;
   readonly title: string;
   readonly alias: string | undefined;
   readonly profile: Profile;
   readonly known: KnownColumn;
-  /** From an option or an earlier file. */
+  /** The type set by an option or by an earlier file. */
   readonly given: ColumnType | undefined;
   readonly widens: boolean;
   readonly kind: ValueKind;

@@ -7,7 +7,7 @@ const separators = ['\t', ';', '|', ','];
 /** Used by some data providers. They are more often part of a value, so they need three columns and the most rows. */
 const rareSeparators = ['@', '^', '~', '#', '¦', '§', '\x01'];
 
-/** Excel's way of naming the separator, as the first line. */
+/** Matches Excel's `sep=;` first line, which names the separator. */
 export const separatorLine = /^"?sep=(.)"?[\t;,]*(?:[\r\n]|$)/i;
 
 type Candidate = {

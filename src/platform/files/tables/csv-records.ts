@@ -87,7 +87,10 @@ const quotedField = (text: string, start: number, separator: string): Field | 'o
   }
 };
 
-/** A record that has quotes. Undefined if more text is needed, which `isFinal` rules out. */
+/**
+ * Parses a record that contains quotes. Returns undefined if more text is needed, which never happens with
+ * `isFinal`.
+ */
 const quotedRecord = (
   text: string,
   start: number,
@@ -146,7 +149,7 @@ const openQuoteJudge = (dialect: CsvDialect) => {
 type PlainPattern = { readonly pattern: RegExp; readonly fromLine: number };
 
 const plainRun = (text: string, start: number, line: number, pattern: RegExp): PlainLines | undefined => {
-  // So much text may hold a row that is too long.
+  // Text this long may contain an oversized row, so leave it to the full parser, which checks the limit.
   if (text.length - start > tableLimits.rowLength) return undefined;
   let [end, count] = [start, 0];
   for (pattern.lastIndex = start; pattern.test(text); count++) end = pattern.lastIndex;
@@ -160,7 +163,10 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
   let line = 1;
   const settle = openQuoteJudge(dialect);
 
-  /** `skip` may take over lines at the start of a record, and returns where they end. */
+  /**
+   * Splits a chunk into rows. At the start of a record, `skip` may consume whole lines and return the offset
+   * after them.
+   */
   const split = (
     chunk: string,
     isLast: boolean,

@@ -11,7 +11,7 @@ export type Start = {
   readonly hasHeader: boolean;
 };
 
-/** The titles of a table's columns. `isAbsent`: its files come without them. */
+/** Column titles known from earlier files. `isAbsent` means that the table's files have no header row. */
 export type KnownHeader = { readonly titles: readonly string[]; readonly isAbsent?: boolean };
 
 const maxTitles = 50;
@@ -22,7 +22,7 @@ export const filledCount = ({ cells }: Row): number =>
 /** The number of cells up to the last that has a value. */
 export const extentOf = ({ cells }: Row): number => cells.findLastIndex((cell) => !isEmpty(cell)) + 1;
 
-/** Whether a cell holds what no column is called: a number, a date, a document or an e-mail address. */
+/** Whether a cell looks like data and not a column name: a number, date, CPF, CNPJ or e-mail address. */
 export const isValue = (cell: Cell | undefined): boolean => {
   if (typeof cell !== 'string') return !isEmpty(cell);
   return (

@@ -7,7 +7,7 @@ export type LayoutOptions = {
   readonly headerLine?: number | false;
   /** Column names for a file without a header, or in place of its own. */
   readonly columns?: readonly string[];
-  /** What earlier files of the same table had. */
+  /** The header of earlier files of the same table. */
   readonly knownHeader?: KnownHeader;
   /** Read rows that the sheet hides or filters out. */
   readonly hiddenRows?: boolean;
@@ -32,7 +32,7 @@ export type SkipReason = (typeof skipReasons)[number];
 export type Skipped = { readonly reason: SkipReason; count: number; readonly lines: number[] };
 
 export type Layout = {
-  /** As written; empty for a column without a name. */
+  /** Column titles as written in the file; empty for an unnamed column. */
   readonly titles: readonly string[];
   /** The titles, or the names that the caller gave. */
   readonly header: readonly string[];
@@ -43,7 +43,7 @@ export type Layout = {
   readonly firstLine: number;
   /** Empty columns to the left of the table. */
   readonly offset: number;
-  /** The cells of a whole row in a CSV file, with any empty ones at its end; undefined in a sheet. */
+  /** Number of cells in a complete CSV row, including trailing empty ones; undefined for a sheet. */
   readonly rawWidth: number | undefined;
   readonly shortRows: boolean;
 };

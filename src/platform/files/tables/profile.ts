@@ -8,7 +8,10 @@ import type { Cell, TypedCell } from './rows.ts';
 
 export type Example = { readonly line: number; readonly text: string };
 
-/** How many values can be read in only one of two conventions, with the first of each, and the first that fits both. */
+/**
+ * Evidence for two competing conventions: the count and first example of values that fit only one, and the
+ * first value that fits both.
+ */
 export type Evidence<Choice extends string> = {
   readonly counts: Record<Choice, number>;
   readonly first: Partial<Record<Choice | 'ambiguous', Example>>;
@@ -28,17 +31,20 @@ export type Digits = {
 /** What the values of one column have in common. */
 export type Profile = {
   readonly counts: Record<ValueKind, number>;
-  /** `local`: a date or time without an offset. `respelled`: `1.10` after `1.1`. */
+  /**
+   * The first example of each kind of value. `local` is a date or time without an offset; `respelled` is a
+   * number seen before in another spelling, such as `1.10` after `1.1`.
+   */
   readonly first: Partial<Record<ValueKind | 'missing' | 'error' | 'local' | 'respelled', Example>>;
-  /** The fractions of the first lines, by value. */
+  /** Spelling of each decimal number in the first lines, keyed by its value. */
   readonly spellings: Map<number, string>;
   readonly marks: Evidence<DecimalMark>;
   readonly orders: Evidence<DateOrder>;
   readonly digits: Record<DecimalMark, Digits>;
   readonly flags: Partial<Record<Flag, true>>;
-  /** What the title says that the values are. */
+  /** The document type (CPF or CNPJ) that the column title names. */
   readonly document: DocumentKind | undefined;
-  /** Values that are too short for that document: valid with leading zeros, and not. */
+  /** Counts of values too short for the document type, by whether they are valid once padded with zeros. */
   readonly short: { valid: number; invalid: number };
 };
 
@@ -94,7 +100,7 @@ const addDigits = (digits: Digits, value: string | undefined): void => {
     digits.usedScale = Math.max(digits.usedScale ?? 0, value.slice(point + 1).replace(/0+$/, '').length);
 };
 
-/** The fast path, too, sees every one of these lines. */
+/** Number of leading lines whose spellings are compared. The fast path also profiles all of these lines. */
 const comparedLines = 200;
 
 const addSpelling = ({ spellings, first }: Profile, text: string, line: number): void => {

@@ -5,7 +5,7 @@ import type { KnownHeader } from './header.ts';
 import type { PlainLines, Row } from './rows.ts';
 
 export type RecordOptions = Pick<Partial<CsvDialect>, 'separator' | 'quote'> & {
-  /** Default: detected. */
+  /** The file's text encoding. Default: detected. */
   readonly encoding?: string;
   /** A name, or a position from 1. Default: the sheet that was open when the workbook was saved. */
   readonly sheet?: string;
@@ -17,7 +17,7 @@ export type RecordOptions = Pick<Partial<CsvDialect>, 'separator' | 'quote'> & {
   readonly records?: string;
   /** The positions of the fields, if the file has fixed widths. */
   readonly layout?: FixedLayout;
-  /** What earlier files of the same table had. */
+  /** The header of earlier files of the same table. */
   readonly knownHeader?: KnownHeader;
 };
 
@@ -28,25 +28,31 @@ export type FileFacts = {
   readonly separator?: string;
   readonly sheet?: string;
   readonly sheets?: readonly { name: string; hidden: boolean }[];
-  /** Anything else that a reader of the result should know, as sentences. */
+  /** Further remarks for the user about how the file was read. */
   readonly notes?: readonly string[];
 };
 
-/** Every row of a file, before titles and totals are told from data. */
+/** All rows of a file, before titles and totals are separated from data. */
 export type Records = AsyncDisposable & {
   readonly facts: () => FileFacts;
   readonly batches: AsyncGenerator<Row[]>;
-  /** Of a sheet that is read with `repeatMerged`. */
+  /** The sheet's merged ranges, if it is read with `repeatMerged`. */
   readonly merged?: readonly MergedRange[];
-  /** For a format that names its columns itself and holds nothing but data. It may grow while the rows are read. */
+  /**
+   * Column names, for formats that define them and contain only data rows. The list may grow while rows are
+   * read.
+   */
   readonly header?: readonly string[];
   readonly scan?: Scan;
 };
 
-/** Reads a CSV file again from its start, without splitting the lines that the caller needs no cells of. */
+/** Rereads a CSV file from the start, leaving lines unsplit if the caller does not need their cells. */
 export type Scan = {
   readonly dialect: CsvDialect & { readonly lineEnding: '\n' | '\r\n' };
-  /** `pattern` is asked before each batch for the regular expression of such a line. It applies from `fromLine` on. */
+  /**
+   * `pattern` is called before each batch and returns the regex of lines to leave unsplit. It applies from
+   * `fromLine` on.
+   */
   readonly batches: (
     pattern: () => string | undefined,
     fromLine: number,

@@ -48,7 +48,10 @@ const tables = fc
     }),
   );
 
-/** Combinations that programs really write: the Brazilian ones with anything but commas, the American never with semicolons. */
+/**
+ * Conventions that real programs write: Brazilian files never use comma separators, and American files never
+ * semicolons.
+ */
 const conventions = fc
   .record({
     brazilian: fc.boolean(),

@@ -21,19 +21,22 @@ export type Assumptions = FileFacts & {
 };
 
 export type Table = AsyncDisposable & {
-  /** Column titles as written; empty for a column without one. */
+  /** Column titles as written; empty for an unnamed column. */
   readonly header: readonly string[];
-  /** Of a CSV file or sheet. */
+  /** The detected layout. Set only for a CSV file or sheet. */
   readonly layout?: Layout;
-  /** The data rows, once. A row without a `problem` has exactly one cell per column. */
+  /** The data rows, which can be iterated once. A row without a `problem` has exactly one cell per column. */
   readonly batches: AsyncIterable<readonly Row[]>;
   /** With `repeatMerged`: the sheet's merged cells. Their columns count from the table's first. */
   readonly merged?: readonly MergedRange[];
-  /** Of a CSV file, in place of `batches`: the same rows, with the lines that match `pattern` left whole. */
+  /**
+   * For CSV files, an alternative to `batches`: the same rows, but lines that match `pattern` are left
+   * unsplit.
+   */
   readonly scan?: Pick<Scan, 'dialect'> & {
     readonly batches: (pattern: () => string | undefined) => AsyncIterable<readonly (Row | PlainLines)[]>;
   };
-  /** Complete after the last batch. */
+  /** Returns the reader's assumptions, which are complete only after the last batch. */
   readonly assumptions: () => Assumptions;
 };
 

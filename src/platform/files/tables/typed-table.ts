@@ -7,7 +7,7 @@ import { valueReader } from './values.ts';
 
 export type TypedOptions = TableOptions & ColumnOptions & { readonly signal?: AbortSignal };
 
-/** A row's values as `valueReader` gives them, or the reason why it has none. */
+/** A row with its values converted by `valueReader`, or with the `problem` that prevented conversion. */
 export type TypedRow = Row & { readonly values: readonly (string | null)[] };
 
 /**
@@ -18,7 +18,7 @@ export const profileTable = async (name: string, table: Table, options: TypedOpt
   const profiles = table.header.map(emptyProfile);
   for await (const batch of table.batches) {
     options.signal?.throwIfAborted();
-    // Lines of JSON name new columns as they go.
+    // JSON Lines can introduce new columns on any line.
     for (const title of table.header.slice(profiles.length)) profiles.push(emptyProfile(title));
     for (const { cells, line, problem } of batch)
       if (!problem) for (const [at, profile] of profiles.entries()) addValue(profile, cells[at], line);
@@ -26,7 +26,7 @@ export const profileTable = async (name: string, table: Table, options: TypedOpt
   return columnsOf(name, table, profiles, options);
 };
 
-/** The columns that these profiles of a table give. @throws FileError if one is ambiguous */
+/** Decides a table's columns from their profiles. @throws FileError if one is ambiguous */
 export const columnsOf = (
   name: string,
   table: Table,

@@ -8,7 +8,10 @@ import type { Cell, RowProblem } from './rows.ts';
 /** A cell in its column's type, as text that SQL casts exactly; null if it is empty; or why it does not fit. */
 export type Value = string | null | RowProblem;
 
-/** The rule of a file's column. A convention that its values did not need has the default. */
+/**
+ * Builds the conversion rule for a file's column. Conventions that the values did not determine get their
+ * defaults.
+ */
 export const ruleOf = ({
   type,
   decimal = '.',

@@ -47,7 +47,10 @@ const duration = (days: number): string => {
   return parts.map((part) => String(part).padStart(2, '0')).join(':');
 };
 
-/** A stored number as the cell means it. Like a spreadsheet, it keeps 15 significant digits: 0.1 + 0.2 is 0.3. */
+/**
+ * Interprets a stored number by its cell format. Like a spreadsheet, it keeps 15 significant digits: 0.1 +
+ * 0.2 is 0.3.
+ */
 export const numberCell = (stored: string, format: CellFormat | undefined, from1904: boolean): Cell => {
   const value = Number(stored);
   if (!Number.isFinite(value)) return { kind: 'error', text: stored };

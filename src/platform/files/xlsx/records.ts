@@ -6,7 +6,7 @@ import { streamXml } from './xml.ts';
 
 type StoredCell = { column: number; type: string; style: number; value: string; formula?: string };
 
-/** `C7` is column 2. */
+/** Returns the zero-based column of a cell reference: `C7` is column 2. */
 export const columnOf = (reference: string): number => {
   let column = 0;
   for (let at = 0; reference.charCodeAt(at) >= 65; at++)
@@ -94,7 +94,7 @@ export async function* sheetRecords(name: string, workbook: Workbook, sheet: She
       if (cell.formula && sumsAbove(cell, row.line)) row.sumsAbove = true;
       if (cell.column < 0)
         throw new FileError('damaged', { name, line: row.line }, 'a cell has an invalid address');
-      // Cells beyond the limit share one place: the row is too wide either way.
+      // Cells beyond the column limit share one slot, since the row is too wide anyway.
       const column = Math.min(cell.column, tableLimits.columns);
       while (row.cells.length < column) row.cells.push(null);
       row.cells[column] = value;

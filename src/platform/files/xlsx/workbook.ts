@@ -17,7 +17,7 @@ export type Sheet = {
 export type Workbook = {
   readonly sheets: readonly Sheet[];
   readonly strings: readonly string[];
-  /** By a cell's style index. */
+  /** Number formats, indexed by a cell's style index. */
   readonly formats: readonly CellFormat[];
   readonly from1904: boolean;
 };

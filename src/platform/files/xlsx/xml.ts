@@ -33,7 +33,7 @@ export async function* streamXml(name: string, part: ZipEntry, listener: XmlList
       depth--;
       listener.close?.(local(tag));
     })
-    // XML reads every line ending as LF (XML 1.0, 2.11). A CR that is meant is escaped.
+    // XML normalises every line ending to LF (XML 1.0, 2.11). An intentional CR is escaped.
     .on('text', (text, decode) =>
       listener.text?.(decode(text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text)),
     )

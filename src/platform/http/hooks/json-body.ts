@@ -14,10 +14,10 @@ export const bytesOfLargeBody = (body: unknown): Uint8Array | undefined =>
   typeof body === 'object' && body !== null ? largeBodies.get(body) : undefined;
 
 /**
- * Reads the body of a request. Stricter than `JSON.parse`, which takes the last of two members with one name, reads
- * 12345678901234567890 as another number and, after a decoder that replaces bad bytes, what nobody sent: two readers
- * of such a body may see two different orders. No text of the body is in what a caller, and so a log, is told.
- * @throws Problem `malformed-body`; `validation-failed` with the pointer of each such member
+ * Parses a request body strictly. It rejects duplicate members, numbers that lose precision
+ * (12345678901234567890) and invalid UTF-8, since two parsers could read such a body as two different orders.
+ * Error messages never quote the body's text, so it does not reach the logs.
+ * @throws Problem `malformed-body`, or `validation-failed` with a pointer to each offending member
  */
 export const readJsonBody = (body: Uint8Array): unknown => {
   if (body.length === 0)
@@ -27,7 +27,7 @@ export const readJsonBody = (body: Uint8Array): unknown => {
   const { value, violations, fault } = readJsonText(bytes.toString('utf8').replace(/^\uFEFF/, ''), {
     maxDepth: maxBodyDepth,
     maxViolations,
-    // Copied member by member it would become the prototype of the copy.
+    // In a member-by-member copy, this key would set the copy's prototype.
     refusedKey: '__proto__',
     exactNumbers: true,
   });

@@ -3,12 +3,18 @@ import type { Metrics } from '../../metrics.ts';
 
 const minuteMs = 60_000;
 
-/** Fewer refused tokens in a minute than this are a misconfigured client, and no attack. */
+/**
+ * Min rejected tokens per minute for an address to be reported. Fewer suggest a misconfigured client, not an
+ * attack.
+ */
 const worthTelling = 50;
 const maxReported = 20;
 const mostCounted = 10_000;
 
-/** Counts refused tokens by address, and shows the addresses that send many, for the minute that is over or runs. */
+/**
+ * Counts rejected tokens by IP address, and exposes a gauge of the top addresses in the current or previous
+ * minute.
+ */
 export const watchRefusedTokens = (
   metrics: Metrics,
   now: () => number = Date.now,

@@ -8,9 +8,9 @@ import { Problem } from '../problem.ts';
 export type IssuerClient = {
   readonly issuer: string;
   readonly clientId: string;
-  /** Absent: a public client. */
+  /** The client secret; absent for a public client. */
   readonly clientSecret?: string | undefined;
-  /** Scopes that are asked for, separated by spaces. */
+  /** Space-separated scopes to request. */
   readonly scope: string;
   /** Further parameters of the authorization request. */
   readonly parameters?: Readonly<Record<string, string>>;
@@ -20,16 +20,21 @@ export type IssuerClient = {
 export type Tokens = {
   readonly access: string;
   readonly id: string;
-  /** null: the issuer gives none, and the session ends with the access token. */
+  /**
+   * The refresh token, or null if the issuer gives none. The session then ends when the access token expires.
+   */
   readonly refresh: string | null;
-  /** Of the access token, in milliseconds since 1970. */
+  /** Expiry of the access token, in milliseconds since 1970. */
   readonly expiresAt: number;
 };
 
-/** What a browser keeps while its person is at the issuer. */
+/** Sign-in state that the browser stores while the user is at the issuer. */
 export type Pending = { readonly state: string; readonly nonce: string; readonly verifier: string };
 
-/** The issuer gives no tokens. `code` is its OAuth error (RFC 6749, sections 4.1.2.1 and 5.2), if it sent one. */
+/**
+ * The issuer refused to issue tokens. `code` is its OAuth error (RFC 6749, sections 4.1.2.1 and 5.2), if it
+ * sent one.
+ */
 export class SignInRefused extends Error {
   readonly code: string | undefined;
 
@@ -53,7 +58,10 @@ export class SignInRefused extends Error {
 
 const discoveryMs = 10 * 60_000;
 const timeoutMs = 5_000;
-/** After it did not answer, a refresh is refused for so long without asking: many would wait for each other. */
+/**
+ * After the issuer fails to respond, refreshes fail immediately for this long, so that they do not queue
+ * behind timeouts.
+ */
 const awayMs = 5_000;
 
 const unavailable = (cause: unknown): Problem =>
@@ -73,8 +81,9 @@ const clientAuthAt = (server: oauth.AuthorizationServer, secret: string | undefi
 };
 
 /**
- * Signs people in at an OpenID provider: authorization code with PKCE, state and nonce (RFC 9700, OpenID Connect Core).
- * Every method throws Problem `unavailable` where the issuer does not answer: that says nothing about a person.
+ * Signs users in at an OpenID provider: authorization code with PKCE, state and nonce (RFC 9700, OpenID
+ * Connect Core). If the issuer does not respond, methods throw Problem `unavailable`, which does not mean
+ * that the user is signed out.
  */
 export const openIssuerClient = ({
   issuer,
@@ -87,7 +96,7 @@ export const openIssuerClient = ({
   const client: oauth.Client = { client_id: clientId };
   const options = () => ({
     signal: AbortSignal.timeout(timeoutMs),
-    // An issuer over plain http is one on this machine, or the operator's own decision: it stands in the settings.
+    // Plain HTTP is allowed if the configured issuer URL uses it: it is local, or the operator's choice.
     [oauth.allowInsecureRequests]: issuer.startsWith('http:'),
   });
 
@@ -115,7 +124,10 @@ export const openIssuerClient = ({
 
   let awayUntil = 0;
 
-  /** The issuer's own refusal, told apart from an answer that never came or is none. */
+  /**
+   * Maps an explicit rejection by the issuer to `SignInRefused`, and a missing or invalid response to
+   * `unavailable`.
+   */
   const refusal = (error: unknown): Error =>
     (error instanceof oauth.ResponseBodyError && error.status < 500) ||
     error instanceof oauth.WWWAuthenticateChallengeError
@@ -123,7 +135,9 @@ export const openIssuerClient = ({
       : unavailable(error);
 
   return {
-    /** Where to send a person who wants to sign in, and what `finish` needs when they come back. */
+    /**
+     * Returns the authorization URL to redirect the user to, and the state that `finish` needs afterwards.
+     */
     start: async (redirectUri: string): Promise<{ url: string; pending: Pending }> => {
       const { authorization_endpoint: endpoint } = await discover();
       if (!endpoint) throw new Error(`${issuer} publishes no authorization endpoint`);
@@ -148,7 +162,7 @@ export const openIssuerClient = ({
       return { url: url.href, pending };
     },
 
-    /** The tokens for the answer that a person came back with. @throws SignInRefused */
+    /** Exchanges the callback's authorization code for tokens. @throws SignInRefused */
     finish: async (
       answer: URLSearchParams,
       { state, nonce, verifier }: Pending,
@@ -188,7 +202,7 @@ export const openIssuerClient = ({
       }
     },
 
-    /** Newer tokens. @throws SignInRefused where the issuer has ended the person's session */
+    /** Refreshes the tokens. @throws SignInRefused if the issuer has ended the user's session */
     refresh: async (tokens: Tokens): Promise<Tokens> => {
       if (performance.now() < awayUntil) throw unavailable('a recent request to the issuer failed');
       try {
@@ -209,7 +223,10 @@ export const openIssuerClient = ({
       }
     },
 
-    /** Where the person's session at the issuer ends, which then leads to `home`; `home` itself where it has no such page. */
+    /**
+     * Returns the issuer's logout URL, which redirects to `home`, or `home` itself if the issuer has no
+     * logout endpoint.
+     */
     endAddress: async (idToken: string, home: string): Promise<string> => {
       const server = await discover().catch(() => undefined);
       if (!server?.end_session_endpoint) return home;

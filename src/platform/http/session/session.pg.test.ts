@@ -11,7 +11,7 @@ afterAll(() => desk.close());
 const cookie = '__Host-lastro';
 const ownPage = { 'sec-fetch-site': 'same-origin' };
 
-/** Signs a person in as they would, and answers their browser and the page that they end at. */
+/** Signs a user in through the browser flow, and returns the browser and its final page. */
 const signIn = async (
   person: string,
   returnTo = '/portal/ordens?q=a',
@@ -44,7 +44,7 @@ describe('a person who signs in', () => {
     const { rows } = await desk.db.query('SELECT * FROM sessoes_portal');
     const text = JSON.stringify(rows);
     expect(text).not.toContain(ana.cookies.get(cookie)?.value);
-    // The header of every JWT begins so.
+    // Every RS256 JWT starts with this encoded header.
     expect(text).not.toMatch(/"eyJhbGciOiJSUzI1NiI/);
   });
 
@@ -180,7 +180,7 @@ describe('old tokens', () => {
       401,
       401,
     ],
-    // The last, as nobody's tokens are renewed for some seconds after it.
+    // This case must be last, since no tokens are refreshed for a few seconds after it.
     ['does not answer', () => Promise.reject(new TypeError('fetch failed')), 503, 200],
   ])('of an issuer that %s', async (_, answer, meanwhile, afterwards) => {
     const clara = await signIn('clara.supervisora');

@@ -14,15 +14,18 @@ export type SessionDeps = {
   readonly db: Pool;
   readonly clock: () => Date;
   readonly issuer: OpenIssuerClient;
-  /** Where people reach the portal, without a slash at the end; absent: where the request says that it came to. */
+  /** The portal's public URL, without a trailing slash. Default: the request's protocol and host. */
   readonly publicUrl?: string | undefined;
-  /** After which a person signs in again, whatever they did. */
+  /** Max session lifetime in hours, regardless of activity. */
   readonly hours: number;
-  /** Whether there is a consórcio base, without which its pages are of no use. */
+  /** Whether a consórcio database exists. The portal's consórcio pages need one. */
   readonly hasConsorcio: () => Promise<boolean>;
 };
 
-/** `__Host-`: over a secure connection, from this very host, for all of it (RFC 6265bis, 4.1.3.2). */
+/**
+ * The `__Host-` prefix restricts the cookie to HTTPS, this exact host and the path `/` (RFC 6265bis,
+ * 4.1.3.2).
+ */
 const cookieName = '__Host-lastro';
 const pendingName = (state: string): string => `${cookieName}-${state.slice(0, 8)}`;
 
@@ -37,9 +40,9 @@ const secretOf = ({ headers }: Pick<FastifyRequest, 'headers'>): string | undefi
   parseCookie(headers.cookie ?? '')[cookieName];
 
 /**
- * A browser sends the cookie whoever made the request, so only what our own pages ask for is taken: by `Sec-Fetch-Site`,
- * which no page can set, or by `Origin` where an older browser lacks it. Reading is also let through where somebody
- * typed the address or opened a bookmark (`none`).
+ * CSRF protection: accepts only requests from the portal's own pages, judged by `Sec-Fetch-Site`, which pages
+ * cannot set, or by `Origin` in older browsers. Reads are also allowed from a typed address or a bookmark
+ * (`none`).
  * @throws Problem `forbidden`
  */
 export const requireOwnPage = ({
@@ -66,7 +69,10 @@ export const requireOwnPage = ({
 const staleMs = 30_000;
 const isStale = ({ expiresAt }: Tokens): boolean => expiresAt - staleMs < Date.now();
 
-/** The session of a request, with a token that holds; null: there is none, or the issuer has ended it. */
+/**
+ * Returns the request's session, refreshing its tokens if needed. Returns null if there is none or the issuer
+ * has ended it.
+ */
 const sessionOf = async (
   { db, clock, issuer }: Pick<SessionDeps, 'db' | 'clock' | 'issuer'>,
   request: FastifyRequest,
@@ -93,7 +99,10 @@ export const sessionAuthorization =
     return session ? `Bearer ${session.tokens.access}` : undefined;
   };
 
-/** The page to go to after signing in: one of the portal's, read as a browser would (`//host` is another host). */
+/**
+ * Returns the page to open after sign-in, falling back to the portal's home for anything outside the portal.
+ * The URL is parsed as a browser would (`//host` is another host).
+ */
 export const safeReturn = (wanted: string | undefined): string => {
   const here = 'http://portal.invalid';
   const home = '/portal/';
@@ -146,7 +155,10 @@ const leavingSchema = z.object({
 });
 type Leaving = z.output<typeof leavingSchema>;
 
-/** What the browser's cookie says of who left for the issuer; undefined: nothing, or nothing of ours. */
+/**
+ * Reads the pending sign-in for `state` from its cookie. Returns undefined if the cookie is missing or
+ * invalid.
+ */
 const leavingOf = (request: FastifyRequest, state: string | null): Leaving | undefined => {
   const text = state === null ? '' : (parseCookie(request.headers.cookie ?? '')[pendingName(state)] ?? '');
   try {
@@ -188,8 +200,8 @@ const endedSchema = z
   .meta({ title: 'SessionEnded', examples: [{ location: 'https://login.bank.example/session/end' }] });
 
 /**
- * People who sign in at the portal: this process speaks with the issuer and keeps the tokens, the browser has a cookie
- * that no script can read (a backend for the frontend).
+ * Routes for portal sessions, as a backend for frontend: the server talks to the issuer and stores the
+ * tokens, and the browser gets only an HttpOnly cookie.
  */
 export const sessionRoutes =
   (deps: SessionDeps & { readonly authenticate: Authenticate }): Routes =>
@@ -253,7 +265,8 @@ export const sessionRoutes =
         try {
           const { url, pending } = await issuer.start(callbackOf(request));
           const leaving: Leaving = { ...pending, returnTo };
-          // One for each tab that signs in. Lax: it comes back with a link from the issuer's pages.
+          // One cookie per sign-in attempt, so that tabs do not collide. It is SameSite=Lax, since it must be
+          // sent on the redirect from the issuer.
           setCookie(reply, {
             name: pendingName(pending.state),
             value: JSON.stringify(leaving),
@@ -272,7 +285,8 @@ export const sessionRoutes =
       const state = answer.get('state');
       const leaving = leavingOf(request, state);
       void reply.header('cache-control', 'no-store');
-      // Nobody left from this browser for this answer: somebody else may want to have its person signed in as themselves.
+      // This browser did not start this sign-in. It may be login CSRF, which signs the user in as somebody
+      // else.
       if (!leaving || state === null) return reply.redirect(withOutcome('/portal/', 'falhou'), 302);
       setCookie(reply, { name: pendingName(state), value: '', maxAge: 0, sameSite: 'lax' });
       try {

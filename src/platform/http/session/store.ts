@@ -9,8 +9,8 @@ import type { Tokens } from './issuer.ts';
 export type Session = { readonly subject: string; readonly tokens: Tokens; readonly expiresAt: Date };
 
 /**
- * What the cookie carries is the only key to the tokens: the table has its hash and what it encrypts, so that who reads
- * the database, or a copy of it, is nobody's session.
+ * Returns the session id for a cookie's secret. The table stores only this hash and tokens encrypted with the
+ * secret, so access to the database or a backup does not allow hijacking a session.
  */
 const idOf = (secret: string): string => hash('sha256', secret, 'base64url');
 const keyOf = (secret: string): Uint8Array =>
@@ -26,7 +26,7 @@ const unseal = async (secret: string, sealed: string): Promise<Tokens> => {
   return JSON.parse(Buffer.from(plaintext).toString()) as Tokens;
 };
 
-/** Begins a session, and answers the secret that stands for it. */
+/** Creates a session and returns the secret for its cookie. */
 export const createSession = async (
   db: Pool,
   {
@@ -57,7 +57,10 @@ export const createSession = async (
   return secret;
 };
 
-/** The session of a secret; null: there is none, or it is over. `lock` keeps others from refreshing it meanwhile. */
+/**
+ * Returns the session for a secret, or null if it is unknown or expired. `lock` prevents concurrent
+ * refreshes.
+ */
 export const readSession = async (
   db: Db,
   secret: string,
@@ -78,14 +81,14 @@ export const readSession = async (
 };
 
 /**
- * A refresh holds a connection while the issuer is asked. One after the other they leave the rest to orders, however many
- * people come back at once or how slow the issuer is.
+ * A refresh holds a database connection while it calls the issuer. Running refreshes one at a time leaves the
+ * rest of the pool for orders, even with many users or a slow issuer.
  */
 const inTurn = openSerialQueue();
 
 /**
- * The session with tokens that `isStale` does not say are old. Of many requests at once one alone asks the issuer, as most
- * issuers take a refresh token once and end the session where it comes twice (RFC 9700, 4.14.2).
+ * Refreshes the session's tokens if they are stale. Only one of several concurrent requests calls the issuer,
+ * since most issuers end the session if a refresh token is used twice (RFC 9700, 4.14.2).
  */
 export const refreshSession = (
   db: Pool,
@@ -109,7 +112,7 @@ export const refreshSession = (
     }),
   );
 
-/** Ends one session, or every one of its person. */
+/** Ends one session or, with `everywhere`, all sessions of its user. */
 export const endSessions = (
   db: Pool,
   secret: string,

@@ -19,7 +19,7 @@ import { addressOf, openPool } from '../pool.ts';
 import { isFirstRelease } from './first-release.ts';
 import { type UpgradeOptions, upgradeDatabase } from './upgrade.ts';
 
-// `npm run test:upgrade` does the same with homes that the releases themselves filled.
+// `npm run test:upgrade` runs the same checks on homes that the real releases created.
 
 const fixtures = join(import.meta.dirname, '../../../../test/fixtures/migrations-0.1.0');
 const config = parseConfig({ DATABASE_URL: 'postgres://elsewhere/lastro', LASTRO_ORDERS_TABLE: 'pedidos' });
@@ -57,7 +57,10 @@ const upgrade = (pool: pg.Pool, options: Partial<UpgradeOptions> = {}) =>
 
 const rowsOf = async (pool: pg.Pool, sql: string) => (await pool.query({ text: sql, rowMode: 'array' })).rows;
 
-/** Everything that later migrations and queries can depend on, but for the order of columns and the epoch. */
+/**
+ * Describes everything in the schema that later migrations and queries can depend on, except column order and
+ * the epoch.
+ */
 const schemaOf = async (pool: pg.Pool): Promise<string[]> =>
   (
     await rowsOf(

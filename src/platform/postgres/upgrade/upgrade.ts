@@ -27,7 +27,10 @@ export const copiesFolder = (home: string): string => join(home, 'before-upgrade
 /** The last migration of release 0.3.0. */
 const lastOfThirdRelease = 34;
 
-/** What to call the copy, or undefined if the previous version can still open the database after the upgrade. */
+/**
+ * Returns the name for the pre-upgrade copy, or undefined if no copy is needed, as when the previous version
+ * can still open the upgraded database.
+ */
 const copyName = async (
   client: pg.PoolClient,
   applied: readonly AppliedMigration[],
