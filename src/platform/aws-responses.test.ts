@@ -43,7 +43,7 @@ it('every AWS client has a timeout', async () => {
   expect(unlimited.map(({ path }) => path)).toEqual([]);
 });
 
-it('an empty DynamoDB page is not taken for the end of the areas', async () => {
+it('listing areas continues past an empty DynamoDB page', async () => {
   const item = (area) => ({ area_id: { S: area }, ordem_id: { S: 'o' }, data_criacao: { S: '2020' } });
   const pages = [
     { Items: [item('A')], LastEvaluatedKey: item('A') },
@@ -55,7 +55,7 @@ it('an empty DynamoDB page is not taken for the end of the areas', async () => {
   expect(await Array.fromAsync(areasOf(table))).toEqual(['A', 'B']);
 });
 
-it('a write that meets a DynamoDB transaction is retried', async () => {
+it('a write that conflicts with a DynamoDB transaction is retried', async () => {
   const responses = [
     { __type: 'com.amazonaws.dynamodb.v20120810#TransactionConflictException', message: 'in a transaction' },
     {},

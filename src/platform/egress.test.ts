@@ -45,7 +45,7 @@ const hosts = [
   'sqs.sa-east-1.amazonaws.com',
 ];
 
-it('the proxy of HTTPS_PROXY is asked for all that leaves the network', async () => {
+it('all outbound clients connect through HTTPS_PROXY', async () => {
   await using closing = new AsyncDisposableStack();
   const identity = identityOf(hosts);
   const folder = await mkdtemp(join(tmpdir(), 'lastro-way-out-'));
@@ -78,7 +78,7 @@ it('the proxy of HTTPS_PROXY is asked for all that leaves the network', async ()
   expect(proxy.asked.every((one) => one.as === credentials)).toBe(true);
 });
 
-it('behind a proxy too only the address is asked for that a look-up allowed', async () => {
+it('the proxy is asked to connect only to the address that the DNS lookup allowed', async () => {
   await using closing = new AsyncDisposableStack();
   const server = createServer((_, response) => response.end('here'));
   closing.defer(async () => void server.close());
@@ -109,7 +109,7 @@ it.each([
   ['https://api.example:8443', 'api.example:8443', undefined],
   ['https://api.example:8444', 'api.example:8443', 'proxy.example'],
   ['https://api.example', '*', undefined],
-])('%s with NO_PROXY=%s goes by %s', (url, noProxy, proxy) => {
+])('%s with NO_PROXY=%s uses the proxy %s', (url, noProxy, proxy) => {
   vi.stubEnv('HTTPS_PROXY', 'http://proxy.example:3128');
   vi.stubEnv('NO_PROXY', noProxy);
   expect(proxyOf(new URL(url))?.hostname).toBe(proxy);

@@ -47,7 +47,7 @@ it.each([
   'a=kinesis://secret',
   'a=kafka://u:100%secret@b:9092/topic',
   'a=outbox: a=outbox:',
-])('refuses %s, and repeats nothing of it', (text) => {
+])('rejects the stream setting %s without quoting it', (text) => {
   const { error } = streamSettings.safeParse(text);
   expect(error?.message).toMatch(/expected name=|stream name is used twice/);
   expect(error?.message).not.toContain('secret');

@@ -6,12 +6,12 @@ import { startTelemetry, traced } from './telemetry.ts';
 const isRecording = (): Promise<boolean> => traced('look', {}, async (span) => span.isRecording());
 
 describe('traces', () => {
-  it('are off unless they are started', async () => {
+  it('records no spans unless telemetry is started', async () => {
     expect(await isRecording()).toBe(false);
     expect(trace.getActiveSpan()).toBeUndefined();
   });
 
-  it('are sent with their names, attributes, parents and failures, the last of them at the end', async () => {
+  it('exports spans with names, attributes, parents and errors, and flushes them on close', async () => {
     const collector = await startCollector();
     const telemetry = await startTelemetry({ endpoint: `${collector.endpoint}/`, service: 'lastro-test' });
     await traced('outer', { 'job.id': 'j1' }, async () => {
@@ -38,7 +38,7 @@ describe('traces', () => {
     await collector.close();
   });
 
-  it('hold nothing up where no collector answers', async () => {
+  it('does not block work or shutdown if the collector is unreachable', async () => {
     const telemetry = await startTelemetry({ endpoint: 'http://127.0.0.1:9', service: 'lastro-test' });
     expect(await traced('work', {}, async () => 'done')).toBe('done');
     await telemetry.close();

@@ -20,7 +20,7 @@ const node = {
   ],
 };
 
-it('reads what avsc writes', () => {
+it('decodes values that avsc encoded', () => {
   const kind = fc.constantFrom('A', 'B');
   const { value } = fc.letrec((tie) => ({
     value: fc.record({
@@ -50,11 +50,11 @@ it.each([
   [{ type: 'long', logicalType: 'local-timestamp-millis' }, '02', '"1970-01-01T00:00:00.001"'],
   ['bytes', '0400ff', '"AP8="'],
   [{ type: 'array', items: 'int' }, '0304020400', '[1,2]'],
-])('writes %j exactly', (schema, hex, json) => {
+])('decodes %j to JSON without loss', (schema, hex, json) => {
   expect(decode(schema, Buffer.from(hex, 'hex'))).toBe(json);
 });
 
-it('refuses damaged bytes within its limits', () => {
+it('rejects damaged input without exceeding the size and depth limits', () => {
   expect(() => decode({ type: 'array', items: 'null' }, Buffer.from('feffffffffff0100', 'hex'))).toThrow(
     'exceeds the size limit',
   );

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { messageOf } from '../../shared/errors.ts';
 import { ExpectedError, expectedError } from './errors.ts';
 
-it('what failed first is told, not what failed when things were closed after it', async () => {
+it('reports the original error, not a later error from cleanup', async () => {
   const error = new ExpectedError('the port is in use');
   const failing = async (): Promise<void> => {
     await using opened = new AsyncDisposableStack();

@@ -43,7 +43,7 @@ const of = ({ pid }: ChildProcess, names: string[]) =>
   names.filter((name) => name.startsWith(`process-${pid}-`));
 
 describe('the work folder of a process', () => {
-  it('is gone when the process ends, and removed by the next one where it was killed', async () => {
+  it('a work folder is removed on exit, or by the next process if its owner was killed', async () => {
     const tidy = await startProcess();
     const killed = await startProcess();
     const alive = await startProcess();
@@ -62,7 +62,7 @@ describe('the work folder of a process', () => {
     expect(await readdir(join(home, 'tmp', of(alive, left)[0] ?? ''))).toEqual(['staged']);
   });
 
-  it('is not taken for alive because another process has its number', async () => {
+  it("a dead process's work folder is removed even if its pid was reused", async () => {
     const alive = await startProcess();
     const [name = ''] = of(alive, await folders());
     const [, pid, started, machine] = name.split('-');
@@ -72,7 +72,7 @@ describe('the work folder of a process', () => {
     expect(await folders()).toContain(name);
   });
 
-  it('of another machine is left until nobody has touched it for a day; other names are left for ever', async () => {
+  it("another machine's work folder is removed after a day without a heartbeat, and unrelated files are kept", async () => {
     const foreign = `process-1-5-${'0'.repeat(16)}`;
     await mkdir(join(home, 'tmp', foreign), { recursive: true });
     await writeFile(join(home, 'tmp', 'notes'), '');

@@ -33,7 +33,7 @@ const { json } = fc.letrec<{ json: string }>((tie) => ({
 }));
 
 describe('parseExact', () => {
-  it('equals the lossless parser for exact numbers, escapes, duplicate members and numeric names', () => {
+  it('parseExact matches the lossless parser on exact numbers, escapes, duplicate members and numeric names', () => {
     fc.assert(
       fc.property(json, (text) => {
         expect(jsonText(parseExact(text))).toBe(jsonText(parseLosslessly(text)));

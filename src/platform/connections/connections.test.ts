@@ -33,7 +33,7 @@ const get = async (connection: object, url: string, options = {}) => {
 
 describe('OAuth client credentials', () => {
   it.each(['basic', 'post'] as const)(
-    '(%s) share one token, and renew it once when the server refuses it',
+    'concurrent requests share one OAuth token and renew it once when it is rejected (%s)',
     async (clientAuth) => {
       await using gateway = await startGateway();
       const client = openHttpClient({ auth: { ...gateway.auth, clientAuth } });
@@ -50,7 +50,7 @@ describe('OAuth client credentials', () => {
     },
   );
 
-  it('renew before expiry, and keep a valid token while the endpoint is down', async () => {
+  it('renews a token before expiry, and keeps using a valid one while the endpoint is down', async () => {
     let [now, issued, status] = [0, 0, 200];
     const post = async () => ({
       status,
@@ -72,7 +72,7 @@ describe('OAuth client credentials', () => {
     await expect(token()).rejects.toMatchObject({ kind: 'connection' });
   });
 
-  it('name a wrong or missing secret without printing it, and read a rotated file', async () => {
+  it('reports a wrong or missing secret without printing it, and reads a rotated secret file', async () => {
     await using gateway = await startGateway();
     const file = join(certificates.folder, 'secret');
     const client = openHttpClient({ auth: { ...gateway.auth, clientSecret: { file } } });
@@ -109,13 +109,13 @@ describe('TLS', () => {
       'cannot be loaded',
     ],
     ['a key as authority', { ca: certificates.client.key }, 'PEM format'],
-  ])('names the cause: %s', async (_, tls, cause) => {
+  ])('names the cause of a TLS failure: %s', async (_, tls, cause) => {
     await using gateway = await startGateway(undefined, { ...certificates.server, requestCert: true });
     await expect(get({ tls }, gateway.url)).rejects.toThrow(cause);
   });
 });
 
-describe('a response', () => {
+describe('HTTP responses', () => {
   const encoded = (encoding: string, bytes: Buffer) =>
     startGateway((_, response) => response.setHeader('content-encoding', encoding).end(bytes));
 
@@ -124,7 +124,7 @@ describe('a response', () => {
     ['deflate', deflateSync],
     ['deflate', deflateRawSync],
     ['br', brotliCompressSync],
-  ])('in %s reaches a pipeline decompressed', async (encoding, compress) => {
+  ])('decompresses a %s response for a pipeline', async (encoding, compress) => {
     await using gateway = await encoded(encoding, compress('[{"nome":"São Paulo"}]'));
     const transport = openTransport();
     const signal = new AbortController().signal;
@@ -145,12 +145,12 @@ describe('a response', () => {
   it.each([
     ['too_large', gzipSync(Buffer.alloc(2 * 1024 ** 2))],
     ['bad_encoding', gzipSync('[1,2,3]').subarray(0, 14)],
-  ])('is refused as %s', async (kind, bytes) => {
+  ])('rejects a compressed response as %s', async (kind, bytes) => {
     await using gateway = await encoded('gzip', bytes);
     await expect(get({}, gateway.url)).rejects.toMatchObject({ kind });
   });
 
-  it("that never comes ends at the connection's timeout", async () => {
+  it("fails at the connection's timeout if the server never responds", async () => {
     await using gateway = await startGateway(() => {});
     await expect(get({ timeoutMs: 50 }, gateway.url, { timeoutMs: 600_000 })).rejects.toMatchObject({
       kind: 'timeout',
@@ -185,7 +185,7 @@ describe('webhooks', () => {
   const message = { id: 'msg_1', orderKey: 'ord_1', body: '{}', at: new Date() };
   const sendersOf = (config) => openSenders(config, { webhookSecret: shared, clock: () => new Date() });
 
-  it("reach a listed private receiver with its own secrets, and never borrow a partner's connection", async () => {
+  it("a listed private receiver gets its own signing secrets, and a partner's connection is never used", async () => {
     await using gateway = await startGateway();
     const senders = sendersOf(
       configOf({
@@ -207,7 +207,7 @@ describe('webhooks', () => {
     expect(verify(shared)).toThrow();
   });
 
-  it('may go to the allowed networks, over https', () => {
+  it('accepts a callback URL only if it is https and any private address is in the allowed networks', () => {
     const policy = webhookPolicy(parseConfig({ WEBHOOK_ALLOWED_NETWORKS: '10.20.0.0/16' }));
     expect(callbackProblem('https://10.20.1.2/hook', policy)).toBeUndefined();
     expect(callbackProblem('https://10.21.1.2/hook', policy)).toContain('allowed networks');
@@ -273,7 +273,7 @@ it.each([
     { kafka: { a: { brokers: ['b:1'], auth: { type: 'gssapi', password: 'hunter2' } } } },
     'kafka.a.auth.type',
   ],
-])('the file %j is refused without quoting it', (file, reason) => {
+])('the connections file %j is rejected without revealing its secrets', (file, reason) => {
   const read = () => connectionsOf(configOf(file));
   expect(read).toThrow(reason);
   expect(read).not.toThrow('hunter2');

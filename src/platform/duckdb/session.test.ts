@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { allRows, openDuckDb, quoteText } from './session.ts';
 
-it('describes a file that is written again under its name, with as many bytes in the same second, as it is now', async () => {
+it('reads fresh Parquet metadata from a file overwritten with the same size within a second', async () => {
   const session = await openDuckDb();
   try {
     const file = quoteText(join(session.folder, 'again.parquet'));

@@ -50,8 +50,8 @@ const refusal = async (authorization: string | undefined, using = authenticate):
   throw new Error(`expected a refusal, found ${JSON.stringify(outcome)}`);
 };
 
-describe('a bearer token', () => {
-  it('tells the client, the subject, the scopes and the areas', async () => {
+describe('bearer token authentication', () => {
+  it('extracts the client, subject, scopes and areas from a token', async () => {
     const principal = await authenticate(`Bearer ${await sign({ ...claims, sub: 'maria' })}`);
     expect(principal).toEqual({
       clientId: 'area-CRD01',
@@ -68,12 +68,12 @@ describe('a bearer token', () => {
     ['areas as one text', { ...claims, areas: 'CRD01 CRD02' }, ['CRD01', 'CRD02']],
     ['areas of another type', { ...claims, areas: [7, 'CRD01', null] }, ['CRD01']],
     ['no areas', { client_id: 'x' }, []],
-  ])('with %s gives only what it says', async (_, payload, areas) => {
+  ])('a token with %s grants only the areas that it names', async (_, payload, areas) => {
     const principal = await authenticate(`Bearer ${await sign(payload)}`);
     expect([...principal.areas]).toEqual(areas);
   });
 
-  it('tells which of the clients of the bank it speaks for', async () => {
+  it('reads the bank clients that a token may act for from its clients claim', async () => {
     const principal = await authenticate(
       `Bearer ${await sign({ client_id: 'x', clients: ['12ABC34501DE35'] })}`,
     );
@@ -82,7 +82,7 @@ describe('a bearer token', () => {
   });
 
   it.each([undefined, '', 'Basic YTpi', 'Bearer', 'Bearer a.b', 'Bearer a.b.c.d', 'Bearer a b c'])(
-    'is needed: %s is none',
+    'rejects the Authorization header %s as lacking a bearer token',
     async (authorization) => {
       expect(await refusal(authorization)).toMatchObject({
         type: 'unauthenticated',
@@ -123,14 +123,14 @@ describe('a bearer token', () => {
     ['that is no JWT', () => 'aaa.bbb.ccc'],
   ];
 
-  it.each(invalid)('%s is refused', async (_, token) => {
+  it.each(invalid)('rejects a token %s', async (_, token) => {
     expect(await refusal(`Bearer ${await token()}`)).toMatchObject({
       type: 'unauthenticated',
       headers: { 'www-authenticate': 'Bearer realm="lastro", error="invalid_token"' },
     });
   });
 
-  it('that was good is refused once it has expired, and with any other signature', async () => {
+  it('rejects a previously verified token after it expires or if its signature is changed', async () => {
     const token = await sign(claims, { expires: '20s' });
     await authenticate(`Bearer ${token}`);
     const [header, payload, signature = ''] = token.split('.');
@@ -144,7 +144,7 @@ describe('a bearer token', () => {
     }
   });
 
-  it('that was good is known as such until it expires, and no other is', async () => {
+  it('wasGood recognises only verified tokens, until they expire', async () => {
     const token = `Bearer ${await sign(claims, { expires: '200s' })}`;
     expect(authenticate.wasGood?.(token)).toBe(false);
     await authenticate(token);
@@ -165,7 +165,7 @@ describe('a bearer token', () => {
     }
   });
 
-  it('that is not signed at all is refused', async () => {
+  it('rejects an unsigned token', async () => {
     const unsigned = new UnsecuredJWT(claims)
       .setIssuer(issuer)
       .setAudience(audience)
@@ -185,7 +185,7 @@ describe('scopes and areas', () => {
     clients: new Set<string>(),
   });
 
-  it('must be named in the token; admin has every scope, * every area', () => {
+  it('requires the token to name the scope or area, except that admin grants all scopes and * all areas', () => {
     expect(() => requireScope(principal(['orders:read'], []), 'orders:read')).not.toThrow();
     expect(() => requireScope(principal(['admin'], []), 'orders:review')).not.toThrow();
     expect(() => requireScope(principal(['orders:readx'], []), 'orders:read')).toThrow(Problem);
@@ -194,7 +194,7 @@ describe('scopes and areas', () => {
     expect(mayUseArea(principal([], ['*']), 'CRD02')).toBe(true);
   });
 
-  it('are told to a client that lacks them (RFC 6750)', () => {
+  it('names the missing scope in WWW-Authenticate (RFC 6750)', () => {
     try {
       requireScope(principal([], []), 'orders:write');
       expect.unreachable();
@@ -228,7 +228,7 @@ describe("the issuer's keys", () => {
   });
   afterAll(() => new Promise((resolve) => server.close(resolve)));
 
-  it.each(['away', 'broken'] as const)('are looked for again after the issuer was %s', async (trouble) => {
+  it.each(['away', 'broken'] as const)('retries key discovery after the issuer was %s', async (trouble) => {
     const remote = openAuthentication({ issuer: address, audience });
     const token = `Bearer ${await sign(claims, { iss: address })}`;
     answer = trouble;
@@ -241,7 +241,7 @@ describe("the issuer's keys", () => {
     expect(await remote(token)).toMatchObject({ clientId: 'area-CRD01' });
   });
 
-  it('are refused within a minute once the issuer has withdrawn them, and good for ten while it is away', async () => {
+  it('rejects a withdrawn key within a minute, and uses cached keys for ten minutes while the issuer is down', async () => {
     const remote = openAuthentication({ issuer, audience, jwksUrl: `${address}/keys` });
     const tokens = await Promise.all(
       ['a', 'b', 'c'].map(async (sub) => `Bearer ${await sign({ ...claims, sub }, { expires: '1h' })}`),
@@ -270,18 +270,18 @@ describe("the issuer's keys", () => {
     }
   });
 
-  it('may be named, and then nothing is discovered', async () => {
+  it('skips discovery if the JWKS URL is configured', async () => {
     const remote = openAuthentication({ issuer, audience, jwksUrl: `${address}/keys` });
     answer = 'discovery';
     expect(await remote(`Bearer ${await sign()}`)).toMatchObject({ clientId: 'area-CRD01' });
   });
 
-  it('that are away are no reason to call a token bad', async () => {
+  it('reports unavailable, not an invalid token, if the JWKS endpoint is unreachable', async () => {
     const remote = openAuthentication({ issuer, audience, jwksUrl: 'http://127.0.0.1:9/keys' });
     expect(await refusal(`Bearer ${await sign()}`, remote)).toMatchObject({ type: 'unavailable' });
   });
 
-  it('that answer 503 are no reason either', async () => {
+  it('reports unavailable, not an invalid token, if the JWKS endpoint responds with 503', async () => {
     const remote = openAuthentication({ issuer, audience, jwksUrl: `${address}/keys` });
     answer = 'away';
     expect(await refusal(`Bearer ${await sign()}`, remote)).toMatchObject({ type: 'unavailable' });

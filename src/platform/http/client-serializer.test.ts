@@ -9,7 +9,7 @@ const requestOf = (clientId: string) => {
   return { raw, request, reply: { raw } as unknown as FastifyReply };
 };
 
-it('lets the requests of one client go one after the other, and each client at once', async () => {
+it('serialises the requests of one client without blocking other clients', async () => {
   const takeTurn = openClientSerializer();
   const order: string[] = [];
   const take = (name: string, clientId: string) => {
@@ -30,7 +30,7 @@ it('lets the requests of one client go one after the other, and each client at o
   expect(order).toEqual(['a1', 'b1', 'a2', 'a3']);
 });
 
-it('refuses a client that lets too many wait, and takes it again afterwards', async () => {
+it('rejects a client with too many queued requests, and accepts it again once the queue drains', async () => {
   const takeTurn = openClientSerializer();
   const open = Array.from({ length: 100 }, () => requestOf('a'));
   const all = open.map(({ request, reply }) => takeTurn(request, reply));
@@ -42,7 +42,7 @@ it('refuses a client that lets too many wait, and takes it again afterwards', as
   await takeTurn(next.request, next.reply);
 });
 
-it('leaves out a client that has gone, before it waited or while it did', async () => {
+it('skips a request whose client disconnected before or while it was queued', async () => {
   const takeTurn = openClientSerializer();
   const [first, gone, next] = [requestOf('a'), requestOf('a'), requestOf('a')];
   first.raw.closed = true;

@@ -18,7 +18,7 @@ describe('error responses', () => {
     },
   );
 
-  describe('are application/problem+json', () => {
+  describe('problem+json format', () => {
     it.each([
       ['a body that is not JSON', () => post('{"name":'), 400, 'malformed-body'],
       ['an empty body', () => post(''), 400, 'malformed-body'],
@@ -44,14 +44,14 @@ describe('error responses', () => {
       ],
       ['a path that is not there', () => call('/v1/nothing'), 404, 'not-found'],
       ['a method that is not there', () => call('/v1/things', { method: 'DELETE' }), 404, 'not-found'],
-    ])('%s', async (_, ask, status, type) => {
+    ])('responds with problem+json to %s', async (_, ask, status, type) => {
       const answer = await ask();
       expect(answer).toMatchObject({ status, body: { type: `/problems/${type}`, status } });
       expect(answer.headers.get('content-type')).toMatch(/^application\/problem\+json/);
       expect(answer.body.requestId).toBe(answer.headers.get('x-request-id'));
     });
 
-    it('every violation of a schema, with JSON pointers', async () => {
+    it('lists every schema violation with its JSON pointer', async () => {
       expect(await post('{"name":"long","nested":{"deep":"x"},"more":1,"~a/b.c":2}')).toMatchObject({
         status: 422,
         body: {
@@ -69,7 +69,7 @@ describe('error responses', () => {
     it.each([
       ['a body that says it is compressed', { 'content-encoding': 'gzip' }, 415, 'unsupported-media-type'],
       ['a body that declares the identity encoding', { 'content-encoding': 'identity' }, 200, undefined],
-    ])('%s', async (_, headers, status, type) => {
+    ])('checks the Content-Encoding of %s', async (_, headers, status, type) => {
       const answer = await post('{"name":"x"}', headers);
       expect([answer.status, answer.body.type]).toEqual([status, type && `/problems/${type}`]);
     });
@@ -94,7 +94,7 @@ describe('error responses', () => {
         'malformed-request',
       ],
       ['no host', 'GET /livez HTTP/1.1\r\nConnection: close\r\n\r\n', 400, 'malformed-request'],
-    ])('%s', async (_, bytes, status, type) => {
+    ])('responds with problem+json to a request with %s', async (_, bytes, status, type) => {
       const answer = await send(bytes);
       expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
       expect(answer).toMatch(/content-type: application\/problem\+json/i);
@@ -105,7 +105,7 @@ describe('error responses', () => {
     });
 
     it.each(['{"document": 52998224725 x}', '{"document" "52998224725"}', '{52998224725: 1}'])(
-      'and does not quote a body that could not be read: %s',
+      'does not quote an unparseable body: %s',
       async (body) => {
         const { text } = await post(body);
         expect(text).not.toContain('52998');
@@ -114,13 +114,13 @@ describe('error responses', () => {
     );
   });
 
-  describe('hide internal details', () => {
+  describe('internal details', () => {
     const failing = (code?: string) =>
       call(`/v1/failing${code ? `?code=${code}` : ''}`, {
         headers: { authorization: 'Bearer me orders:read' },
       });
 
-    it('when it fails: the reason is in the log, under the request id', async () => {
+    it('hides the cause of a 500 from the client and logs it under the request id', async () => {
       const answer = await failing();
       expect(answer).toMatchObject({ status: 500, body: { type: '/problems/internal' } });
       expect(answer.text).not.toMatch(/secret_table|10\.0\.0\.7|at .*\.ts/);
@@ -131,7 +131,7 @@ describe('error responses', () => {
     });
 
     it.each(['08006', '57P01', '53300', 'ECONNREFUSED', 'ECONNRESET'])(
-      'when the database is unavailable (%s): 503 with Retry-After',
+      'responds 503 with Retry-After if the database is unavailable (%s)',
       async (code) => {
         const answer = await failing(code);
         expect(answer).toMatchObject({ status: 503, body: { type: '/problems/unavailable' } });

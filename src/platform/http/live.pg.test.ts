@@ -46,7 +46,7 @@ const listen = async (
 const changesOf = (events: Told[], orderKey: string) =>
   events.filter(({ data }) => data.orderKey === orderKey).map(({ data }) => data.change);
 
-it('tells of an order while it is made, and after a lost connection of what was missed', async () => {
+it('streams order changes live, and replays missed ones after a reconnect', async () => {
   const { lastId } = await listen('?topics=orders', () => true);
   const { orderKey } = await desk.decide(orderOf('alone'));
   const missed = await listen('?topics=orders', (events) => changesOf(events, orderKey).includes('decide'), {
@@ -63,7 +63,7 @@ it('tells of an order while it is made, and after a lost connection of what was 
   expect((await live).events[0]).toMatchObject({ event: 'order', data: { orderKey: next.orderKey } });
 });
 
-it('tells nobody of the orders of another area, and of reports only who asked for them', async () => {
+it("hides other areas' orders, and sends report events only to the requester", async () => {
   const { lastId } = await listen('', () => true);
   await desk.place(orderOf('alone'));
   const reportOf = (id: string, area: string) =>
@@ -82,7 +82,7 @@ it('tells nobody of the orders of another area, and of reports only who asked fo
   ]);
 });
 
-it('does not wait for a transaction that is long', async () => {
+it('delivers events while an older transaction is still open', async () => {
   const { lastId } = await listen('?topics=orders', () => true);
   const client = await desk.db.connect();
   await client.query('BEGIN');
@@ -98,14 +98,14 @@ it('does not wait for a transaction that is long', async () => {
 });
 
 it.each(['nonsense', '1:9:1:', '7:1:1:', '1:1:9:8,7', "1:1:1:'"])(
-  'has a page load anew whose last event %j is none of ours',
+  'sends a reload event for the unrecognised Last-Event-ID %j',
   async (lastEventId) => {
     const { events } = await listen('', (all) => all.length > 0, { lastEventId });
     expect(events[0]?.event).toBe('reload');
   },
 );
 
-it('says which topics there are, and how many streams one may have', async () => {
+it('rejects an unknown topic and lists the valid ones', async () => {
   const wrong = await desk.call('GET', '/v1/events?topics=orders,weather');
   expect(wrong.status).toBe(422);
   expect(wrong.text).toContain('expected a comma-separated list of: orders, reports, runs');

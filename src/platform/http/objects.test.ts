@@ -64,8 +64,8 @@ const rawStatus = (path: string): Promise<{ status: number; body: string }> =>
       .end();
   });
 
-describe('a signed link', () => {
-  it('gives the object with its type, name and length, and its address is in no log', async () => {
+describe('signed links', () => {
+  it('serves the object with its type, name and length, and does not log the link', async () => {
     const path = await link('reports/a/1.csv', { expiresInSeconds: 60, filename: 'ordens de março.csv' });
     const answer = await fetch(`${url}${path}`);
     expect(answer.status).toBe(200);
@@ -97,7 +97,7 @@ describe('a signed link', () => {
     ['bytes=4-2', 200, '0123456789', null],
     ['bytes=0-1,4-5', 200, '0123456789', null],
     ['lines=1-2', 200, '0123456789', null],
-  ])('serves %s', async (range, status, text, contentRange) => {
+  ])('responds to the Range header %s', async (range, status, text, contentRange) => {
     const path = await link('reports/a/1.csv', { expiresInSeconds: 60 });
     const answer = await fetch(`${url}${path}`, { headers: { range } });
     expect([answer.status, answer.headers.get('content-range')]).toEqual([status, contentRange]);
@@ -107,7 +107,7 @@ describe('a signed link', () => {
     expect(headers.get('content-length')).toBe('10');
   });
 
-  it('is refused after its time, when it was changed, and when what it names is gone', async () => {
+  it('rejects a link that has expired, was altered or names a missing object', async () => {
     const path = await link('reports/a/1.csv', { expiresInSeconds: 60 });
     now = new Date(now.getTime() + 60_000);
     const late = await fetch(`${url}${path}`);
@@ -128,7 +128,7 @@ describe('a signed link', () => {
       expect((await fetch(`${url}${await link(gone, { expiresInSeconds: 60 })}`)).status).toBe(404);
   });
 
-  it('is no way out of the store, however its path is written', async () => {
+  it('rejects path traversal out of the store in any encoding', async () => {
     const signed = await link('reports/a/1.csv', { expiresInSeconds: 60 });
     const query = signed.slice(signed.indexOf('?'));
     for (const path of [
@@ -154,8 +154,8 @@ describe('a signed link', () => {
   });
 });
 
-describe('a requested range', () => {
-  it('is a part of the object, or all of it, or refused', () => {
+describe('requestedRange', () => {
+  it('clamps a range to the object, ignores a reversed one, and rejects one past the end', () => {
     fc.assert(
       fc.property(fc.nat(2_000), fc.nat(2_000), fc.integer({ min: 1, max: 1_000 }), (first, last, size) => {
         try {

@@ -66,13 +66,13 @@ const raw = (path: string, headers: Record<string, string> = {}) =>
   });
 
 describe('the portal', () => {
-  it('is one step from the start of the address', async () => {
+  it('redirects / and /portal to /portal/', async () => {
     for (const path of ['/', '/portal'])
       expect(await raw(path)).toMatchObject({ status: 302, headers: { location: '/portal/' } });
   });
 
   it.each(['/portal/', '/portal/ordens', '/portal/ordens/ord_1?x=1', '/portal/index.html'])(
-    'answers %s with its index, which is asked for again each time',
+    'serves the index for %s, with revalidation on every request',
     async (path) => {
       const answer = await raw(path);
       expect(answer).toMatchObject({
@@ -86,7 +86,7 @@ describe('the portal', () => {
     },
   );
 
-  it('lets its pages run their own scripts alone, and talk to the API and the issuer', async () => {
+  it('sets a CSP that allows only its own scripts, the API and the issuer', async () => {
     const { headers } = await raw('/portal/');
     const policy = String(headers['content-security-policy']).split('; ');
     expect(policy).toContain("default-src 'none'");
@@ -98,7 +98,7 @@ describe('the portal', () => {
     expect(headers).toMatchObject({ 'x-content-type-options': 'nosniff', 'referrer-policy': 'no-referrer' });
   });
 
-  it('keeps assets for a year, and sends them small to whoever takes that', async () => {
+  it('caches assets for a year, and gzips them for clients that accept it', async () => {
     const small = await raw('/portal/assets/index-abc.js', { 'accept-encoding': 'br, gzip' });
     expect(small).toMatchObject({
       status: 200,
@@ -124,19 +124,19 @@ describe('the portal', () => {
     '/portal//etc/passwd.txt',
     '/portal/assets/gone-1.js',
     '/portal/assets/',
-  ])('has no file at %s', async (path) => {
+  ])('serves no file for %s', async (path) => {
     const answer = await raw(path);
     expect([404, 400]).toContain(answer.status);
     expect(answer.body.toString()).not.toContain('a file beside');
   });
 
-  it('says what pages have to know before anyone has signed in', async () => {
+  it('serves the portal settings without authentication', async () => {
     const answer = await raw('/portal/settings.json');
     expect(answer.status).toBe(200);
     expect(JSON.parse(answer.body.toString())).toEqual(settings);
   });
 
-  it('that is not built says how to build it', async () => {
+  it('explains how to build the portal if it is not built', async () => {
     const empty = await serve({ folder: join(folder, 'absent') });
     const answer = await empty.inject('/portal/ordens');
     expect(answer).toMatchObject({ statusCode: 503 });

@@ -66,8 +66,8 @@ const open = async ({ limits = {}, ...change }: Change = {}) => {
 const things = '/v1/things';
 const good = 'one orders:read';
 
-describe('a client', () => {
-  it('has its own count, wherever it calls from, and is told in the standard headers', async () => {
+describe('limits per client', () => {
+  it('counts a client across IP addresses and reports its quota in the RateLimit headers', async () => {
     const ask = await open();
     const first = await ask(things, { token: good });
     expect(first.headers).toMatchObject({
@@ -87,7 +87,7 @@ describe('a client', () => {
     expect((await ask(things, { token: 'two orders:read' })).statusCode).toBe(200);
   });
 
-  it('is counted for what its scopes do not allow, too', async () => {
+  it("counts forbidden requests against the client's limit", async () => {
     const ask = await open();
     const statuses: number[] = [];
     for (let count = 0; count < 4; count++)
@@ -95,15 +95,15 @@ describe('a client', () => {
     expect(statuses).toEqual([403, 403, 403, 429]);
   });
 
-  it('is not the address of the same name', async () => {
+  it('keeps separate counts for a client and an IP address with the same name', async () => {
     const ask = await open({ limits: { client: 1, address: 1 } });
     expect((await ask('/openapi.json')).statusCode).toBe(200);
     expect((await ask(things, { token: '10.0.0.1 orders:read' })).statusCode).toBe(200);
   });
 });
 
-describe('an address', () => {
-  it('may have few tokens refused; then no more of them are looked at', async () => {
+describe('limits per IP address', () => {
+  it('stops verifying tokens from an address after too many were rejected', async () => {
     const ask = await open();
     const first = await ask(things, { token: 'forged' });
     expect(first.statusCode).toBe(401);
@@ -119,7 +119,7 @@ describe('an address', () => {
     expect((await ask(things, { token: 'forged', address: '10.0.0.2' })).statusCode).toBe(401);
   });
 
-  it('is not counted for good tokens, nor for an issuer that does not answer', async () => {
+  it('does not count valid tokens or issuer outages against an address', async () => {
     const ask = await open({ limits: { client: 100 } });
     for (let count = 0; count < 5; count++) {
       expect((await ask(things, { token: good })).statusCode).toBe(200);
@@ -127,21 +127,21 @@ describe('an address', () => {
     }
   });
 
-  it('that floods us keeps no token that was good from being looked at', async () => {
+  it('still accepts a previously valid token from an address that is over its limit', async () => {
     const ask = await open();
     for (let count = 0; count < 3; count++) await ask(things, { token: 'forged' });
     expect((await ask(things, { token: good })).statusCode).toBe(429);
     expect((await ask(things, { token: 'known orders:read' })).statusCode).toBe(200);
   });
 
-  it('that opens many pages keeps its tokens', async () => {
+  it('accepts tokens from an address that has exhausted its public route limit', async () => {
     const ask = await open();
     for (let count = 0; count < 3; count++) await ask('/openapi.json');
     expect((await ask('/openapi.json')).statusCode).toBe(429);
     expect((await ask(things, { token: good })).statusCode).toBe(200);
   });
 
-  it('is counted for public routes and for what is not there', async () => {
+  it('counts public routes and unknown paths against the address limit', async () => {
     const ask = await open();
     expect((await ask('/openapi.json')).headers['ratelimit-remaining']).toBe('1');
     expect((await ask('/nothing')).statusCode).toBe(404);
@@ -149,7 +149,7 @@ describe('an address', () => {
     expect((await ask('/nothing')).statusCode).toBe(429);
   });
 
-  it('of IPv6 is the network that its owner has', async () => {
+  it('counts IPv6 addresses by their /64 network', async () => {
     const ask = await open({ limits: { refused: 1 } });
     expect((await ask(things, { address: '2001:db8:1:2::1' })).statusCode).toBe(401);
     expect((await ask(things, { address: '2001:db8:1:2:ffff::9' })).statusCode).toBe(429);
@@ -158,7 +158,7 @@ describe('an address', () => {
     expect((await ask(things, { address: '10.9.9.9' })).statusCode).toBe(429);
   });
 
-  it('may ask whether the service lives as often as it likes; what that needs is asked once a second', async () => {
+  it('does not rate-limit health probes, and runs the readiness check once a second', async () => {
     let asked = 0;
     const ask = await open({
       ready: async () => {
@@ -173,10 +173,10 @@ describe('an address', () => {
   });
 });
 
-describe('behind a proxy', () => {
+describe('requests through a proxy', () => {
   const from = (forwarded: string) => ({ token: 'forged', address: '10.0.0.1', forwarded });
 
-  it('that is trusted, the address is the last one that the proxies did not add themselves', async () => {
+  it('uses the last untrusted address in X-Forwarded-For behind a trusted proxy', async () => {
     const ask = await open({ trustedProxies: ['10.0.0.0/8'], limits: { refused: 1 } });
     expect((await ask(things, from('198.51.100.1'))).statusCode).toBe(401);
     expect((await ask(things, from('198.51.100.1'))).statusCode).toBe(429);
@@ -185,13 +185,13 @@ describe('behind a proxy', () => {
     expect((await ask(things, from('198.51.100.2'))).statusCode).toBe(401);
   });
 
-  it('that is not trusted, the header says nothing', async () => {
+  it('ignores X-Forwarded-For from an untrusted proxy', async () => {
     const ask = await open({ trustedProxies: ['192.0.2.0/24'], limits: { refused: 1 } });
     expect((await ask(things, from('198.51.100.1'))).statusCode).toBe(401);
     expect((await ask(things, from('198.51.100.2'))).statusCode).toBe(429);
   });
 
-  it('that nobody named, the log says so once', async () => {
+  it('warns once about a proxy if no trusted proxies are configured', async () => {
     const lines: string[] = [];
     const log = openLog({
       level: 'warn',
@@ -204,7 +204,7 @@ describe('behind a proxy', () => {
     expect(lines.filter((line) => line.includes('LASTRO_TRUSTED_PROXIES'))).toHaveLength(1);
   });
 
-  it('on this machine, metrics are not for everyone', async () => {
+  it('requires a token for metrics requests forwarded by a local proxy', async () => {
     const ask = await open();
     const local = { address: '127.0.0.1' };
     expect((await ask('/metrics', local)).statusCode).toBe(200);
@@ -213,7 +213,7 @@ describe('behind a proxy', () => {
     expect((await ask('/metrics', scraper)).statusCode).toBe(200);
   });
 
-  it('metrics of this machine are never counted', async () => {
+  it('does not rate-limit local metrics requests', async () => {
     const ask = await open();
     for (let count = 0; count < 10; count++)
       expect((await ask('/metrics', { address: '127.0.0.1' })).statusCode).toBe(200);

@@ -8,7 +8,7 @@ import { endConnections } from './server.ts';
 describe('the HTTP server', () => {
   const { app, url, call, post } = useSampleHttp();
 
-  it('does not start with a route that declares no access', async () => {
+  it('throws on registering a route that declares no access', async () => {
     const other = await open();
     expect(() => other.get('/v1/forgotten', async () => 'open')).toThrow(
       /GET \/v1\/forgotten declares no access/,
@@ -16,7 +16,7 @@ describe('the HTTP server', () => {
     await other.close();
   });
 
-  it('refuses without a token, and without the scope of the route', async () => {
+  it("responds 401 without a token and 403 without the route's scope", async () => {
     expect(await call('/v1/failing')).toMatchObject({
       status: 401,
       body: { type: '/problems/unauthenticated' },
@@ -26,21 +26,21 @@ describe('the HTTP server', () => {
     expect(answer.headers.get('www-authenticate')).toContain('scope="orders:read"');
   });
 
-  describe('a request id', () => {
-    it('is echoed in the response', async () => {
+  describe('request ids', () => {
+    it('echoes the request id in the response', async () => {
       const answer = await call('/livez', { headers: { 'x-request-id': 'abc-123.DEF_4' } });
       expect(answer.headers.get('x-request-id')).toBe('abc-123.DEF_4');
     });
 
     it.each(['short', 'with space 12', 'x'.repeat(129), 'quote"quote"', '{"a":"bbbbbbb"}'])(
-      'is replaced if it is unsafe: %s',
+      'replaces the unsafe request id %s',
       async (id) => {
         const answer = await call('/livez', { headers: { 'x-request-id': id } });
         expect(answer.headers.get('x-request-id')).toMatch(/^req_[0-9A-Z]{26}$/);
       },
     );
 
-    it('is in the log line of the request, with route, status and client', async () => {
+    it('logs the request id with the route, status and client', async () => {
       const answer = await post('{"name":"x"}');
       expect(lines.map((line) => JSON.parse(line) as unknown)).toContainEqual(
         expect.objectContaining({
@@ -161,7 +161,7 @@ describe('the HTTP server', () => {
     await waiting.close();
   });
 
-  it('is alive, and ready when its dependencies are available', async () => {
+  it('reports readiness only if its dependencies are available, and liveness regardless', async () => {
     expect(await call('/livez')).toMatchObject({ status: 200 });
     expect(await call('/readyz')).toMatchObject({ status: 200 });
     const why = 'password authentication failed for user "lastro" at 10.0.0.7';

@@ -12,7 +12,7 @@ const schema = z.strictObject({
   own: z.string().regex(/^x$/, 'expected an x'),
 });
 
-it('tells at once all that is wrong, and what was expected, in our own words', () => {
+it('reports all violations at once, each with what was expected', () => {
   const value = { name: 'n', amount: '5', rate: 'x', kind: 'c', mail: '@', list: ['', ''], more: 1 };
   expect(
     readBySchema(schema, value).violations.map(({ pointer, message }) => `${pointer} ${message}`),

@@ -65,8 +65,8 @@ const statuses = async (token: string): Promise<number[]> =>
     apis.flatMap((api) => requests.map(async (request) => (await ask(api, request, token)).status)),
   );
 
-describe('a client whose access is withdrawn', () => {
-  it('is refused on every route of every process, and served again once it is restored', async () => {
+describe('access withdrawal', () => {
+  it('rejects a withdrawn client on every route and process until its access is restored', async () => {
     const token = await desk.token('CRD01', allScopes);
     const before = await statuses(token);
     expect(before).not.toContain(403);
@@ -91,7 +91,7 @@ describe('a client whose access is withdrawn', () => {
     expect(rows).toEqual([{ acao: 'access.withdraw' }, { acao: 'access.restore' }]);
   });
 
-  it('keeps what was not named', async () => {
+  it("withdrawing one scope leaves the client's other scopes", async () => {
     const token = await desk.token('CRD01', 'orders:read orders:write');
     const given = ['--scope', 'orders:write', '--reason', 'Contrato encerrado'];
     const { id } = (await access('withdraw', 'area-CRD01', ...given)) as Withdrawal;
@@ -105,13 +105,13 @@ describe('a client whose access is withdrawn', () => {
     [['--area', '*'], 'expected the id of an area'],
     [['--document', '12345678900'], 'expected a valid CPF or CNPJ'],
     [['--area', 'CRD01', '--scope', 'admin'], 'found several'],
-  ])('is not believed to have lost what no token can name: %s', async (options, words) => {
+  ])('refuses to withdraw an invalid right: %s', async (options, words) => {
     await expect(access('withdraw', 'area-CRD01', '--reason', 'x', ...options)).rejects.toThrow(words);
   });
 });
 
-describe('while the database is away', () => {
-  it('what was withdrawn last holds, and what is withdrawn is known once it is back', async () => {
+describe('withdrawals during a database outage', () => {
+  it('keeps enforcing known withdrawals, and picks up new ones when the database is back', async () => {
     const { id } = (await access('withdraw', 'area-CRD01', '--reason', 'Chave vazada')) as Withdrawal;
     let away = false;
     const query = (async (...args: Parameters<typeof desk.db.query>) => {

@@ -30,19 +30,19 @@ const area = (value: string): Right => ({ type: 'area', value });
 const document = (value: string): Right => ({ type: 'document', value });
 const scope = (value: string): Right => ({ type: 'scope', value });
 
-describe('what is left of a token', () => {
-  it('whose client, or whose subject of that client, lost everything is nothing', () => {
+describe('withoutWithdrawn', () => {
+  it('removes all rights if everything was withdrawn from the client or the subject', () => {
     expect(left(principal(), withdrawal(null))).toEqual(nothing);
     expect(left(principal(), withdrawal(null, { subject: 'maria' }))).toEqual(nothing);
   });
 
-  it('is all of it where others lost something', () => {
+  it('leaves the principal unchanged if the withdrawal concerns another caller', () => {
     const same = principal();
     for (const others of [{ clientId: 'area-CRD02' }, { subject: 'joana' }])
       expect(withoutWithdrawn(same, [withdrawal(null, others)])).toBe(same);
   });
 
-  it('is the rest where one of several was withdrawn', () => {
+  it('removes only the withdrawn area, scope or customer', () => {
     expect(left(principal(), withdrawal(area('CRD01')), withdrawal(scope('orders:write')))).toEqual([
       ['orders:read'],
       ['CRD02'],
@@ -52,7 +52,7 @@ describe('what is left of a token', () => {
     expect(left(ofClients, withdrawal(document('x')))[2]).toEqual(['y']);
   });
 
-  it('is never "all but one"', () => {
+  it('removes a wildcard entirely if one of the rights it covers is withdrawn', () => {
     expect(left(principal({ areas: ['*'] }), withdrawal(area('CRD01')))).toEqual(nothing);
     expect(left(principal(), withdrawal(document('x')))).toEqual(nothing);
     expect(left(principal({ areas: [], clients: ['x'] }), withdrawal(area('CRD01')))).toEqual(nothing);
@@ -60,7 +60,7 @@ describe('what is left of a token', () => {
     expect(left(admin, withdrawal(scope('orders:write')))[0]).toEqual(['ops:read']);
   });
 
-  it('is nothing where the last area or client went: without them a token may mean more', () => {
+  it('removes all rights with the last area or customer, since an empty list could grant more', () => {
     expect(left(principal({ areas: ['CRD01'], clients: ['x'] }), withdrawal(area('CRD01')))).toEqual(nothing);
     expect(left(principal({ areas: ['*'], clients: ['x'] }), withdrawal(document('x')))).toEqual(nothing);
   });

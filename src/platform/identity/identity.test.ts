@@ -103,7 +103,7 @@ const roles = { reader: { scopes: ['orders:read'], areas: ['CRD01'] }, boss: { s
 
 describe('presets', () => {
   it.each(systems)(
-    '%s: a system gets the scopes of its token and is no person',
+    '%s: a system gets the scopes of its token and does not count as a person',
     async (preset, entry, claims) => {
       const principal = await principalOf({ ...claims, areas: ['CRD01'] }, { preset, ...entry });
       expect(principal).toMatchObject({
@@ -186,7 +186,7 @@ describe('several roles', () => {
   };
   const holding = (...groups: string[]) => principalOf({ aud, azp: 'web', sub: uuid, groups }, entry);
 
-  it('give each scope only in the areas of its own role', async () => {
+  it('each scope applies only in the areas of the role that grants it', async () => {
     const principal = await holding('auditor', 'credit', 'reviewer', 'cards', 'constructor');
     expect(forScope(principal, 'orders:write').areas).toEqual(new Set(['CRD01']));
     expect(forScope(principal, 'orders:review').areas).toEqual(new Set(['CAR01']));
@@ -195,7 +195,7 @@ describe('several roles', () => {
     expect(hasScope(forScope(principal, 'lake:read'), 'lake:read')).toBe(false);
   });
 
-  it('do not bring back what was withdrawn', async () => {
+  it('other roles do not restore a withdrawn area', async () => {
     const principal = await holding('credit', 'reviewer', 'cards');
     const right = { type: 'area', value: 'CRD01' } as const;
     const left = withoutWithdrawn(principal, [
@@ -207,7 +207,7 @@ describe('several roles', () => {
 });
 
 describe('several issuers', () => {
-  it('cannot impersonate each other', async () => {
+  it("one issuer's tokens cannot impersonate another issuer's clients", async () => {
     const clients = { motor: { scopes: ['orders:read'], areas: ['CRD02'] } };
     const authenticate = openAuthentication(
       ...identityOf([{ issuer: second.url, name: 'b2b', clients }]).issuers,
@@ -231,11 +231,11 @@ describe('the identity file', () => {
     [{ role: {} }, 'Unrecognized key: "role"'],
     [{ issuer: 'https://other.example' }, 'so it needs a name'],
     [{ preset: 'adfs' }, 'issuers.0.preset'],
-  ])('refuses %j', (entry, reason) => {
+  ])('rejects the identity file entry %j', (entry, reason) => {
     expect(() => identityOf([entry])).toThrow(reason);
   });
 
-  it('makes the portal ask only for what roles need', () => {
+  it('the portal requests only the standard OIDC scopes if roles are used', () => {
     expect(identityOf([{ preset: 'auth0' }]).portal).toMatchObject({
       scope: 'openid profile email',
       parameters: { audience: 'lastro' },
@@ -244,8 +244,8 @@ describe('the identity file', () => {
   });
 });
 
-describe('a new signing key', () => {
-  it('is accepted at once, and unknown key ids do not flood the issuer', async () => {
+describe('signing key rotation', () => {
+  it('accepts a new key at once, and does not flood the issuer for unknown key ids', async () => {
     const authenticate = openAuthentication({ issuer: second.url, audience: aud });
     const claims = { aud, client_id: 'motor' };
     await authenticate(`Bearer ${await second.token(claims)}`);

@@ -76,14 +76,14 @@ const doctor = async (change = {}) => {
 const answerPath = '/v1/decisions/dec_00000000000000000000000000/review/answer';
 const answer = { outcome: 'upheld', answer: 'Mantida a decisão.' };
 
-describe('set up by the docs', () => {
+describe('Keycloak set up as documented', () => {
   let desk: Desk;
   beforeAll(async () => {
     desk = await openDesk({ env });
   });
   afterAll(() => desk.close());
 
-  it('passes doctor, which notices a wrong redirect URI', async () => {
+  it('doctor passes, and detects a wrong redirect URI', async () => {
     expect(Object.values(await doctor()).map(({ status }) => status)).toEqual(['ok', 'ok', 'ok']);
     expect((await doctor({ PUBLIC_URL: `${portal}/other` }))['portal client'].status).toBe('fail');
   });
@@ -119,7 +119,7 @@ describe('set up by the docs', () => {
     expect((await desk.call('GET', '/v1/orders', { as: after })).status).toBe(200);
   });
 
-  it("a service account with a reviewer's role is still no person", async () => {
+  it("a service account with a reviewer's role does not count as a person", async () => {
     const [{ id }] = await keycloak.admin('GET', '/lastro/clients?clientId=credit-system');
     const account = await keycloak.admin('GET', `/lastro/clients/${id}/service-account-user`);
     await keycloak.admin('POST', `/lastro/users/${account.id}/role-mappings/realm`, [
@@ -131,7 +131,7 @@ describe('set up by the docs', () => {
     expect((await (await signIn('rui')).call(answerPath, answer)).status).toBe(404);
   });
 
-  it('withdrawing from maria by her user name ends her access', async () => {
+  it("a withdrawal by user name ends that user's access", async () => {
     const maria = await signIn('maria');
     const { stderr } = await runCommand(
       register,
@@ -160,7 +160,7 @@ describe('without an identity file', () => {
     return () => (mock.calls.length > 0 ? JSON.stringify(warnings) : '');
   };
 
-  it("the issuer's refusal of unknown scopes reaches the person, the log and doctor", async () => {
+  it("reports the issuer's rejection of unknown scopes to the user, the log and doctor", async () => {
     const log = await open();
     expect((await signIn('rui')).url).toBe(`${portal}/portal/?entrada=configuracao`);
     expect(log()).toContain('invalid_scope: Invalid scopes');

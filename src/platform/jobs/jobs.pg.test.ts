@@ -65,7 +65,7 @@ const deadAfter = (count: number, of: Queue<Work>) =>
 const overviewOf = async ({ name }: Queue<Work>) =>
   (await jobs.overview()).find(({ queue }) => queue === name);
 
-it('asks for the jobs of all queues at once while there is nothing to do', async () => {
+it('polls all queues with one statement while idle', async () => {
   await jobs.work(newQueue(), 64, async () => {});
   await jobs.work(grouped, 16, async () => {});
   const count = async (): Promise<number> => {
@@ -82,8 +82,8 @@ it('asks for the jobs of all queues at once while there is nothing to do', async
   });
 });
 
-describe.concurrent('a job', () => {
-  it('exists exactly when the transaction that made it commits', async () => {
+describe.concurrent('jobs', () => {
+  it('runs a job only if the transaction that enqueued it commits', async () => {
     const queue = newQueue();
     const ran: string[] = [];
     await jobs.work(queue, 4, async ({ name }) => void ran.push(name));
@@ -98,7 +98,7 @@ describe.concurrent('a job', () => {
     expect(ran).toEqual(['done']);
   });
 
-  it('can be one of many that are added together', async () => {
+  it('enqueues several jobs at once', async () => {
     const queue = newQueue();
     const ran: string[] = [];
     await jobs.work(queue, 4, async ({ name }) => void ran.push(name));
@@ -114,7 +114,7 @@ describe.concurrent('a job', () => {
     expect(ran.sort()).toEqual(['one', 'three', 'two']);
   });
 
-  it('can be added by a process that works on none, and waits where it is told to', async () => {
+  it('enqueues from a non-worker process, and defers a job by afterSeconds', async () => {
     const queue = newQueue();
     const adder = await open(false);
     try {
@@ -127,7 +127,7 @@ describe.concurrent('a job', () => {
     expect(await overviewOf(queue)).toMatchObject({ waiting: 1, deferred: 1 });
   });
 
-  it('that fails is tried again, and told which try it is', async () => {
+  it('retries a failed job and passes it the attempt number', async () => {
     const queue = newQueue();
     const tries: number[] = [];
     await jobs.work(queue, 1, async (_, { attempt }) => {
@@ -140,7 +140,7 @@ describe.concurrent('a job', () => {
     expect(await deadOf(queue)).toEqual([]);
   });
 
-  it('of a higher priority goes before those that came earlier', async () => {
+  it('runs a higher-priority job before earlier ones', async () => {
     const queue = newQueue();
     const ran: string[] = [];
     await transaction(database.pool, (tx) =>
@@ -151,7 +151,7 @@ describe.concurrent('a job', () => {
     expect(ran).toEqual(['few', 'flood']);
   });
 
-  it('of a key runs after those before it, in the order in which their transactions began; a dead one holds up none', async () => {
+  it('runs jobs with the same key one at a time in order, and continues past a dead one', async () => {
     const ran: string[] = [];
     let atOnce = 0;
     let most = 0;
@@ -170,8 +170,8 @@ describe.concurrent('a job', () => {
   });
 });
 
-describe.concurrent('a job that can not succeed', () => {
-  it('is dead after its last try, with what it was and why', async () => {
+describe.concurrent('dead jobs', () => {
+  it('dead-letters a job after its last retry, with its payload and error', async () => {
     const queue = newQueue();
     await jobs.work(queue, 1, async () => {
       throw new TypeError('the poison');
@@ -188,7 +188,7 @@ describe.concurrent('a job that can not succeed', () => {
     expect(await overviewOf(queue)).toMatchObject({ dead: 1 });
   });
 
-  it('and says so is dead at once, and does not hold up those beside it', async () => {
+  it('dead-letters a job at once on PermanentJobError, without affecting the rest of its batch', async () => {
     const queue = newQueue();
     const ran: string[] = [];
     await jobs.work(queue, 8, async ({ name }) => {
@@ -204,7 +204,7 @@ describe.concurrent('a job that can not succeed', () => {
     expect(ran.toSorted()).toEqual(['one', 'two', 'unwanted']);
   });
 
-  it('runs again when it is redriven: one of them, or all of its queue', async () => {
+  it('redrives one dead job, or all dead jobs of a queue', async () => {
     const [queue, other] = [newQueue(), newQueue()];
     let well = false;
     const ran: string[] = [];
@@ -231,7 +231,7 @@ describe.concurrent('a job that can not succeed', () => {
     expect(await jobs.redrive(queue.name)).toBe(0);
   });
 
-  it('has one dead job where it is scheduled, the newest, until it works again', async () => {
+  it('keeps only the newest dead job of a schedule, until the schedule succeeds', async () => {
     const queue = newQueue();
     let well = false;
     let tries = 0;
@@ -278,7 +278,7 @@ it('counts a dead job of an hourly schedule as stuck only after 15 minutes of fa
   await expect.poll(stuck).toBe(2);
 });
 
-it('tells the newest dead jobs first, and no more of them than asked for', async () => {
+it('lists dead jobs newest first, up to the limit', async () => {
   const queue = newQueue();
   await jobs.work(queue, 1, async () => {
     throw new PermanentJobError('ill');
@@ -290,7 +290,7 @@ it('tells the newest dead jobs first, and no more of them than asked for', async
   expect((await jobs.dead(2)).map(({ data }) => (data as Work).name)).toEqual(['c', 'b']);
 });
 
-it('tells how long jobs took, how they ended and how many there are', async () => {
+it('exports metrics for job duration, outcome and queue depth', async () => {
   const queue = newQueue();
   await jobs.work(queue, 1, async ({ name }) => {
     if (name === 'bad') throw new PermanentJobError('no');
@@ -306,7 +306,7 @@ it('tells how long jobs took, how they ended and how many there are', async () =
   expect(text).toMatch(new RegExp(`lastro_jobs\\{.*queue="${queue.name}_dead",state="waiting".*\\}`));
 });
 
-it('finishes jobs in hand before the process ends, and leaves no connection open, also where it can not start', async () => {
+it('finishes running jobs on close, and leaks no connections on close or a failed start', async () => {
   const queue = newQueue();
   let finished = false;
   const started = Promise.withResolvers<void>();

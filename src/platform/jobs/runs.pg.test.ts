@@ -72,14 +72,14 @@ const settled = async (subject: string, state: string): Promise<Run> => {
   return (await runsOf(subject))[0] ?? expect.unreachable();
 };
 
-it('is scheduled, one schedule a subject', async () => {
+it('keeps one schedule per subject, and rejects an invalid cron expression', async () => {
   await scheduleRun(jobs, idle, { cron: '0 5 * * *', input: { table: 'a' } });
   await scheduleRun(jobs, idle, { cron: '0 6 * * *', input: { table: 'a' } });
   expect(await scheduledRuns(jobs, idle)).toEqual([{ cron: '0 6 * * *', input: { table: 'a' } }]);
   await expect(scheduleRun(jobs, idle, { cron: 'often', input: { table: 'a' } })).rejects.toThrow('--cron');
 });
 
-it('runs, and says who started it, how far it came and what it said', async () => {
+it('records who started a run, its progress and its log', async () => {
   await start('a');
   const run = await settled('a', 'done');
   expect(run).toMatchObject({ trigger: 'retry', startedBy: 'ana', error: null });
@@ -88,7 +88,7 @@ it('runs, and says who started it, how far it came and what it said', async () =
     .toMatchObject({ progress: { done: 1, total: 2, unit: 'naps' }, log: 'half way\n' });
 });
 
-it('is cancelled wherever it runs, and then not tried again', async () => {
+it('cancels a running run without opening an incident', async () => {
   await start('long');
   const { runId } = await settled('long', 'running');
   // A second run for the same subject is skipped.
@@ -99,13 +99,13 @@ it('is cancelled wherever it runs, and then not tried again', async () => {
   expect(incidents).toEqual([]);
 });
 
-it('opens no incident where its worker stops', async () => {
+it('opens no incident if a run is interrupted by worker shutdown', async () => {
   await start('stopped');
   await expect.poll(async () => (await jobs.overview())[0]?.dead, { timeout: 20_000 }).toBe(1);
   expect(incidents).toEqual([]);
 });
 
-it('opens an incident with the failure in its own words', async () => {
+it('opens an incident with the error message of a failed run', async () => {
   await start('bad');
   expect((await settled('bad', 'failed')).error).toBe('the pillow is gone');
   await expect

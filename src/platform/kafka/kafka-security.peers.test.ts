@@ -137,7 +137,7 @@ it.each([
   }
 });
 
-it('binary keys and Schema Registry values all arrive', async () => {
+it('ingests binary keys and Schema Registry values', async () => {
   await using registry = await startSchemaRegistry({
     '/schemas/ids/3': { schema: '"string"' },
     '/schemas/ids/8': { schemaType: 'JSON', schema: '{"type":"object"}' },

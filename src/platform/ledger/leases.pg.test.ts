@@ -45,8 +45,8 @@ const until = async (condition: () => boolean | Promise<boolean>): Promise<void>
   await vi.waitFor(async () => expect(await condition()).toBe(true), { timeout: 90_000, interval: 10 });
 };
 
-describe('a lease', () => {
-  it('has one holder, and tells the others who it is, since when and until when', async () => {
+describe('leases', () => {
+  it('refuses a second holder and reports the current holder and its lease period', async () => {
     const name = newName();
     const before = Date.now();
     await take(name, 'ana');
@@ -57,7 +57,7 @@ describe('a lease', () => {
     expect(Math.abs(second.heldBy.since.getTime() - before)).toBeLessThan(60_000);
   });
 
-  it('is free again after a release, and after the expiry of a holder that died; its token only rises', async () => {
+  it('frees a lease on release or expiry, and increments its token each time', async () => {
     const name = newName();
     const first = await take(name);
     expect(await releaseLease(database.pool, first)).toBe(true);
@@ -70,7 +70,7 @@ describe('a lease', () => {
     expect(await readLease(database.pool, name)).toMatchObject({ holder: 'eva', token: 3n });
   });
 
-  it('is renewed by its token alone, also when expired as long as nobody took it', async () => {
+  it('renews a lease only with its current token, even after expiry if nobody took it over', async () => {
     const fence = await take(newName());
     await expire(fence.name);
     expect(await renewLease(database.pool, fence, 60_000)).toBe('renewed');
@@ -82,7 +82,7 @@ describe('a lease', () => {
     expect(await renewLease(database.pool, fence, 60_000)).toBe('lost');
   });
 
-  it('goes to exactly one of many that ask at once, round after round', async () => {
+  it('grants a lease to exactly one of many concurrent callers, in every round', async () => {
     const name = newName();
     const tokens: bigint[] = [];
     for (let round = 0; round < 5; round += 1) {
@@ -105,7 +105,7 @@ describe('a lease', () => {
     expect(tokens).toEqual([1n, 2n, 3n, 4n, 5n]);
   });
 
-  it('does not look at the clock of the process', async () => {
+  it("lease expiry ignores the process's clock", async () => {
     const name = newName();
     vi.useFakeTimers({ toFake: ['Date'], now: new Date('1999-01-01T00:00:00Z') });
     try {
@@ -125,14 +125,14 @@ describe('a lease', () => {
   });
 });
 
-describe('the fence of a commit', () => {
+describe('assertFence', () => {
   const commit = (fence: Fence): Promise<void> =>
     transaction(database.pool, async (tx) => {
       await assertFence(tx, fence);
       await tx.query('INSERT INTO lake_commits (token) VALUES ($1)', [String(fence.token)]);
     });
 
-  it('refuses a zombie, a release and a lease that never was', async () => {
+  it('rejects commits under a replaced, released or unknown lease', async () => {
     const zombie = await take(newName());
     await expire(zombie.name);
     await commit(zombie); // expired, but still valid: nobody else has held the lease
@@ -145,7 +145,7 @@ describe('the fence of a commit', () => {
     await expect(commit({ name: 'never', token: 1n })).rejects.toThrow(/no such lease/);
   });
 
-  it('keeps the next holder waiting until the commit is over', async () => {
+  it('blocks the next holder until the commit ends', async () => {
     const fence = await take(newName());
     await expire(fence.name);
     let taken = false;
@@ -167,7 +167,7 @@ describe('the fence of a commit', () => {
     expect((await next)?.token).toBe(2n);
   });
 
-  it('lets commits of one holder run side by side, and renews the lease meanwhile', async () => {
+  it('allows concurrent commits and renewals by the same holder', async () => {
     const fence = await take(newName());
     await transaction(database.pool, async (tx) => {
       await assertFence(tx, fence);
@@ -176,7 +176,7 @@ describe('the fence of a commit', () => {
     });
   });
 
-  it('keeps a lease that expired during a commit once its heartbeat has come', async () => {
+  it('keeps a lease that is renewed during a commit, although it had expired', async () => {
     const fence = await take(newName());
     await database.pool.query('UPDATE leases SET expires_at = clock_timestamp() WHERE name = $1', [
       fence.name,
@@ -191,7 +191,7 @@ describe('the fence of a commit', () => {
     expect((await rival)?.acquired).toBe(false);
   });
 
-  it('makes a plain update of the holder, as earlier releases send it, wait for a commit', async () => {
+  it('blocks a plain UPDATE of the holder, as earlier releases send it, until the commit ends', async () => {
     const fence = await take(newName());
     await transaction(database.pool, async (tx) => {
       await assertFence(tx, fence);
@@ -205,7 +205,7 @@ describe('the fence of a commit', () => {
     });
   });
 
-  it('orders the commits of holders that race and die: tokens never go back', async () => {
+  it('commits in non-decreasing token order when holders race and die', async () => {
     const name = newName();
     await database.pool.query('TRUNCATE lake_commits');
     const refusals: unknown[] = [];
@@ -230,7 +230,7 @@ describe('the fence of a commit', () => {
 });
 
 describe('withLease', () => {
-  it('renews in the background, lets go at the end, also after an error', async () => {
+  it('renews the lease in the background and releases it at the end, also after an error', async () => {
     const name = newName();
     const options = { pool: database.pool, name, holder: holderName('test'), ttlMs: 6_000 };
     const answer = await withLease(options, async ({ signal }) => {
@@ -251,7 +251,7 @@ describe('withLease', () => {
     expect(await readLease(database.pool, name)).toBeUndefined();
   });
 
-  it('aborts the work when the lease is lost, and does not release its successor', async () => {
+  it("aborts the work when the lease is lost, and does not release the new holder's lease", async () => {
     const name = newName();
     const seen = await withLease(
       { pool: database.pool, name, holder: 'ana', ttlMs: 60 },
@@ -271,7 +271,7 @@ describe('withLease', () => {
     expect(await readLease(database.pool, name)).toMatchObject({ holder: 'rui' });
   });
 
-  it('aborts the work when the database does not answer for as long as the lease lasts', async () => {
+  it("aborts the work if the database is unreachable for the lease's TTL", async () => {
     const name = newName();
     let away = false;
     const pool = new Proxy(database.pool, {
@@ -288,7 +288,7 @@ describe('withLease', () => {
     expect(String(reason)).toContain('no response from the database for 60 ms');
   });
 
-  it('passes on the abort of its caller, and does not begin after it', async () => {
+  it("propagates the caller's abort, and does not start if already aborted", async () => {
     const name = newName();
     const outer = new AbortController();
     const options = { pool: database.pool, name, holder: 'ana', ttlMs: 60_000, signal: outer.signal };

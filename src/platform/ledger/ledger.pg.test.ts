@@ -52,7 +52,7 @@ const planned = async (
 };
 
 describe('plan', () => {
-  it('is idempotent and leaves what is there in whatever state', async () => {
+  it('planning is idempotent and leaves existing intervals in their state', async () => {
     const { source, id } = await planned(days(1, 2));
     const fence = await take();
     await inTx((tx) => start(tx, { id, fence, runId: 'r1' }));
@@ -65,7 +65,7 @@ describe('plan', () => {
     ]);
   });
 
-  it('refuses overlapping and empty windows as a whole, and names them', async () => {
+  it('rejects the whole plan if a window is empty or overlaps, and names the window', async () => {
     const { source } = await planned(days(1));
     const overlapping = [...days(5), { from: new Date('2026-01-01T12:00:00Z'), to: day(3) }];
     const attempt = inTx((tx) => plan(tx, { pipeline: 'archive', source, windows: overlapping }));
@@ -80,7 +80,7 @@ describe('plan', () => {
     await inTx((tx) => plan(tx, { pipeline: 'migrate', source, windows: overlapping }));
   });
 
-  it('planned by many at once gives each window once', async () => {
+  it('creates each window once under concurrent planning', async () => {
     const source = newName();
     const windows = days(1, 2, 3, 4, 5);
     const answers = await Promise.all(
@@ -91,8 +91,8 @@ describe('plan', () => {
   });
 });
 
-describe('an interval', () => {
-  it('goes from planned to done with its output, in the transaction of the data', async () => {
+describe('interval transitions', () => {
+  it("marks an interval done with its output only if the data's transaction commits", async () => {
     const { id } = await planned(days(1));
     const fence = await take();
     const running = await inTx((tx) => start(tx, { id, fence, runId: 'r1', inputHash: 'sha256:aa' }));
@@ -120,7 +120,7 @@ describe('an interval', () => {
     ]);
   });
 
-  it('fails, is tried again, and becomes a hole when no attempt is left; refilled it has all of them again', async () => {
+  it('retries a failed interval until it becomes a hole, and resets its attempts on refill', async () => {
     const { id } = await planned(days(1), 2);
     const fence = await take();
     for (const [n, state] of [
@@ -142,7 +142,7 @@ describe('an interval', () => {
     await inTx((tx) => start(tx, { id, fence, runId: 'r3' }));
   });
 
-  it('of a holder that is gone is taken over; the late commit of the zombie is refused', async () => {
+  it("takes over an interval whose lease expired, and rejects the old holder's late commit", async () => {
     const { id } = await planned(days(1));
     const zombie = await take();
     await inTx((tx) => start(tx, { id, fence: zombie, runId: 'r1' }));
@@ -165,7 +165,7 @@ describe('an interval', () => {
     expect(await readInterval(database.pool, id)).toMatchObject({ state: 'done', output: 2, attempts: 2 });
   });
 
-  it('whose holders die until no attempt is left becomes a hole', async () => {
+  it('turns an interval into a hole if its holders die until no attempts are left', async () => {
     const { id, source } = await planned(days(1), 2);
     for (const runId of ['r1', 'r2']) {
       const fence = await take();
@@ -179,7 +179,7 @@ describe('an interval', () => {
     });
   });
 
-  it('is skipped to a hole, and a done one is reopened: to be done again, or as a hole when its data is undone', async () => {
+  it('skips a planned interval to a hole, and reopens a done one as planned or as a hole', async () => {
     const { id, intervals, source } = await planned(days(1, 2, 3));
     const [second, third] = [intervals[1]?.id ?? '', intervals[2]?.id ?? ''];
     expect(await inTx((tx) => skip(tx, { id, reason: 'bank holiday' }))).toMatchObject({
@@ -215,15 +215,15 @@ describe('an interval', () => {
     ).rejects.toThrow(FenceLostError);
   });
 
-  it('that does not exist is named', async () => {
+  it('reports an interval id that does not exist', async () => {
     await expect(inTx((tx) => skip(tx, { id: '0', reason: '' }))).rejects.toThrow(
       'cannot skip interval 0: it does not exist',
     );
   });
 });
 
-describe('holes', () => {
-  it('are the given up windows and the gaps between windows, also at the ends of an asked range', async () => {
+describe('findHoles', () => {
+  it('finds abandoned windows and gaps, including gaps at the ends of the requested range', async () => {
     const { source, intervals } = await planned(days(2, 3, 6));
     await inTx((tx) => skip(tx, { id: intervals[1]?.id ?? '', reason: 'lost' }));
     const seen = (holes: Awaited<ReturnType<typeof findHoles>>): unknown[] =>
@@ -244,7 +244,7 @@ describe('holes', () => {
     expect(await findHoles(database.pool, { source, from: day(2), to: day(3) })).toEqual([]);
   });
 
-  it('and windows make the range whole, without overlap, whatever was planned', async () => {
+  it('holes and intervals together cover the range without overlap, for any plan', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.tuple(fc.nat(40), fc.integer({ min: 1, max: 5 })), { minLength: 1, maxLength: 12 }),
@@ -272,8 +272,8 @@ describe('holes', () => {
   });
 });
 
-describe('the frontier', () => {
-  it('is the end of the unbroken row of done windows, with its watermark', async () => {
+describe('frontier', () => {
+  it('returns the end and watermark of the contiguous run of done windows', async () => {
     const { source, intervals } = await planned(days(1, 2, 4, 5));
     const fence = await take();
     const finish = async (n: number): Promise<void> => {
@@ -291,8 +291,8 @@ describe('the frontier', () => {
   });
 });
 
-describe('the listing', () => {
-  it('filters, and pages through everything once', async () => {
+describe('interval listing', () => {
+  it('filters intervals, and pages through each exactly once', async () => {
     const { source, id } = await planned(days(...Array.from({ length: 25 }, (_, n) => n + 1)));
     await inTx((tx) => skip(tx, { id, reason: 'x' }));
     const all = await Array.fromAsync(allIntervals(database.pool, { source, limit: 4 }));

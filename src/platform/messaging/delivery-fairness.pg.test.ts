@@ -22,7 +22,7 @@ const listen = async (answer: RequestListener) => {
   };
 };
 
-it("a silent receiver of one area delays no other area's webhook", async () => {
+it("an unresponsive receiver in one area does not delay another area's webhooks", async () => {
   await using closing = new AsyncDisposableStack();
   const database = await testDatabase();
   closing.defer(database.drop);

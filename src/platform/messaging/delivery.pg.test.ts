@@ -65,13 +65,13 @@ const states = async () => {
   return rows;
 };
 
-describe('the deliveries of a message', () => {
-  it('are none where nobody but readers wants it', async () => {
+describe('message deliveries', () => {
+  it('plans no deliveries without a callback URL or a queue', async () => {
     await post(null);
     expect([planned, await states()]).toEqual([[], []]);
   });
 
-  it('are one for each channel, and those of an order follow on each other', async () => {
+  it('plans one delivery per channel, keyed by order so that they run in sequence', async () => {
     await post('https://example.com/hook', 'https://sqs.example/queue');
     expect(planned).toEqual([
       { messageId: 'msg_1', channel: 'webhook', key: 'ord_1:webhook' },
@@ -90,7 +90,7 @@ describe('the deliveries of a message', () => {
     ]);
   });
 
-  it('are not repeated once they arrived', async () => {
+  it('does not repeat a successful delivery', async () => {
     await post('https://example.com/hook');
     await run('webhook');
     await run('webhook', 1);
@@ -98,10 +98,10 @@ describe('the deliveries of a message', () => {
   });
 });
 
-describe('a delivery that fails', () => {
+describe('failed deliveries', () => {
   beforeEach(() => post('https://example.com/hook'));
 
-  it('is tried again by its job, with the reason on record', async () => {
+  it('records the error of a failed delivery and retries it', async () => {
     fail = new Error('expected 2xx, found 500');
     await expect(run('webhook')).rejects.toThrow('found 500');
     expect(await states()).toEqual([
@@ -114,7 +114,7 @@ describe('a delivery that fails', () => {
     ]);
   });
 
-  it('for the last time is dead, and alive again when its job is redriven', async () => {
+  it('marks a delivery dead after its last attempt, and delivers it on redrive', async () => {
     fail = new Error('found 500');
     await expect(run('webhook', deliveryQueue.retryLimit)).rejects.toThrow();
     expect(await states()).toMatchObject([{ status_entrega: 'morta' }]);
@@ -123,7 +123,7 @@ describe('a delivery that fails', () => {
     expect(await states()).toMatchObject([{ status_entrega: 'entregue' }]);
   });
 
-  it('has a reason that tells nobody who it was about', async () => {
+  it('masks personal data in the recorded delivery error', async () => {
     fail = new Error('the receiver said: 52998224725 <maria@example.com> is unknown');
     await expect(run('webhook')).rejects.toThrow();
     expect(await states()).toMatchObject([
@@ -131,7 +131,7 @@ describe('a delivery that fails', () => {
     ]);
   });
 
-  it('for good is dead at once', async () => {
+  it('marks a delivery dead at once on a permanent error', async () => {
     fail = new PermanentJobError('the receiver answered 410 (gone)');
     await expect(run('webhook')).rejects.toThrow(PermanentJobError);
     expect(await states()).toMatchObject([
@@ -139,14 +139,14 @@ describe('a delivery that fails', () => {
     ]);
   });
 
-  it('is given up where the message is past its retention', async () => {
+  it('fails permanently if retention has deleted the message', async () => {
     await database.pool.query('DELETE FROM mensagens');
     await expect(run('webhook')).rejects.toThrow(PermanentJobError);
   });
 });
 
-describe('a list of deliveries', () => {
-  it('has all of them over its pages, also where a page ends between two of one message', async () => {
+describe('listDeliveries', () => {
+  it('pages through all deliveries, even if a page ends between two of one message', async () => {
     await post('https://example.com/hook', 'https://sqs.example/queue');
     const found: string[] = [];
     let after: string | undefined;

@@ -33,7 +33,7 @@ const get = async <Body>(path: string, as = staff): Promise<Body> => {
 };
 const post = <Body>(path: string, body: object, as = staff) => desk.call<Body>('POST', path, { as, body });
 
-it('shows a receiver that missed messages, and sends them again once it is back', async () => {
+it("lists a receiver's dead deliveries, and resends them once it is back", async () => {
   for (const key of ['alone', 'half']) await desk.decide(orderOf(key, { callbackUrl: target }));
   await eventually('both deliveries to be given up', async () => {
     const { items } = await get<{ items: Receiver[] }>('/v1/receivers');
@@ -56,7 +56,7 @@ it('shows a receiver that missed messages, and sends them again once it is back'
   await eventually('it to arrive once more', async () => (received.length === 3 ? true : undefined));
 });
 
-it('says what a receiver answers to a test', async () => {
+it("reports a receiver's response to a test message", async () => {
   status = 503;
   const failed = await post('/v1/receivers/test', { target });
   expect(failed.body).toMatchObject({ arrived: false, error: expect.stringContaining('found 503') });
@@ -64,7 +64,7 @@ it('says what a receiver answers to a test', async () => {
   expect((await post('/v1/receivers/test', { target })).body).toMatchObject({ arrived: true, error: null });
 });
 
-it('is the affair of the area alone', async () => {
+it("hides an area's receivers and deliveries from other areas", async () => {
   const other = await desk.token('CRD02', 'ops:read ops:write');
   expect(await get('/v1/receivers', other)).toEqual({ items: [] });
   expect(await get('/v1/deliveries', other)).toEqual({ items: [], next: null });

@@ -56,8 +56,8 @@ const openTransaction = async (): Promise<AsyncDisposable & { tx: Tx; commit: ()
   };
 };
 
-describe('messages after a cursor', () => {
-  it('come in order, once each, page by page', async () => {
+describe('readMessages', () => {
+  it('returns messages in order, once each, page by page', async () => {
     for (const id of ['m1', 'm2', 'm3', 'm4', 'm5']) await postAlone(id);
     const first = await readAll(undefined, null, 2);
     const second = await read(first.next, null, 2);
@@ -68,7 +68,7 @@ describe('messages after a cursor', () => {
     expect((await readAll(third.next)).ids).toEqual(['m6']);
   });
 
-  it('miss none that was numbered first and committed last', async () => {
+  it('does not skip a message that was numbered first and committed last', async () => {
     await using early = await openTransaction();
     await using late = await openTransaction();
     await post(early.tx, 'numbered-first');
@@ -82,7 +82,7 @@ describe('messages after a cursor', () => {
     expect((await readAll(before.next)).ids).toEqual(['numbered-first', 'numbered-second']);
   });
 
-  it('miss none where a later transaction took the lower number', async () => {
+  it('does not skip a message if a later transaction took the lower sequence number', async () => {
     await using older = await openTransaction();
     await older.tx.query('SELECT pg_current_xact_id()');
     await using younger = await openTransaction();
@@ -99,7 +99,7 @@ describe('messages after a cursor', () => {
     expect((await read(all.next)).ids).toEqual([]);
   });
 
-  it('come in the order of numbers, not of their digits', async () => {
+  it('orders sequence numbers numerically, not as text', async () => {
     await database.pool.query('ALTER TABLE mensagens ALTER COLUMN sequencia RESTART WITH 95');
     const ids = Array.from({ length: 15 }, (_, index) => `m${95 + index}`);
     await transaction(database.pool, async (tx) => {
@@ -114,7 +114,7 @@ describe('messages after a cursor', () => {
     expect(seen).toEqual(ids);
   });
 
-  it('come in pages that a text can hold, however large they are', async () => {
+  it('limits a page of large messages by its size in bytes', async () => {
     const body = JSON.stringify({ id: 'large', text: 'x'.repeat(5_000_000) });
     await transaction(database.pool, async (tx) => {
       for (const id of ['l1', 'l2', 'l3'])
@@ -133,7 +133,7 @@ describe('messages after a cursor', () => {
     expect([first.ids.length, second.ids.length, (await read(second.next)).ids.length]).toEqual([2, 1, 0]);
   });
 
-  it('that were rolled back never existed', async () => {
+  it('never returns a rolled-back message', async () => {
     await postAlone('kept');
     await expect(
       transaction(database.pool, async (tx) => {
@@ -145,7 +145,7 @@ describe('messages after a cursor', () => {
     expect((await readAll()).ids).toEqual(['kept', 'after']);
   });
 
-  it('are those of the areas asked for', async () => {
+  it('returns only messages of the requested areas', async () => {
     await postAlone('one', 'CRD01');
     await postAlone('two', 'CRD02');
     await postAlone('three', 'CAM01');
@@ -153,7 +153,7 @@ describe('messages after a cursor', () => {
     expect((await read(undefined, [])).ids).toEqual([]);
   });
 
-  it('reach a reader whole while many write and read at once', async () => {
+  it('returns every message exactly once under concurrent writes', async () => {
     const seen: string[] = [];
     let cursor: string | undefined;
     let writing = true;
@@ -184,8 +184,8 @@ describe('messages after a cursor', () => {
   });
 });
 
-describe('a message cursor', () => {
-  it('is one that we gave, in range', () => {
+describe('isMessageCursor', () => {
+  it('accepts only well-formed cursors within the bigint range', () => {
     for (const cursor of ['0-0', '9223372036854775807-9223372036854775807']) {
       expect(isMessageCursor(cursor)).toBe(true);
     }

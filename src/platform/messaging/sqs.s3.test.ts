@@ -57,8 +57,8 @@ const send = async (url: string, ...messages: DeliveredMessage[]): Promise<void>
   }
 };
 
-describe('a message to SQS', () => {
-  it('has the bytes that readers and webhooks get, and its id for de-duplication', async () => {
+describe('SQS delivery', () => {
+  it('sends the message body unchanged, with its id for de-duplication', async () => {
     const url = await createQueue('results');
     await send(url, message('msg_1'));
     const [received] = await receive(url);
@@ -66,7 +66,7 @@ describe('a message to SQS', () => {
     expect(received?.MessageAttributes?.['id']?.StringValue).toBe('msg_1');
   });
 
-  it('on a FIFO queue is in the group of its order, and is there once however often it is sent', async () => {
+  it('groups messages by order and de-duplicates them on a FIFO queue', async () => {
     const url = await createQueue('results.fifo', { FifoQueue: 'true' });
     await send(url, message('msg_1'), message('msg_1'), message('msg_2', { orderKey: 'ord_2' }));
     const received = [...(await receive(url)), ...(await receive(url))];
@@ -81,7 +81,7 @@ describe('a message to SQS', () => {
     ]);
   });
 
-  it('over the limit of a queue goes to the object store, and the queue gets a reference', async () => {
+  it('stores an oversized body in the object store and sends a reference', async () => {
     const url = await createQueue('large');
     const body = JSON.stringify({
       type: 'envelope.quorum_decided',
@@ -102,7 +102,7 @@ describe('a message to SQS', () => {
     expect(stored.toString()).toBe(body);
   });
 
-  it('just under the limit still fits with its attributes', async () => {
+  it('sends a body at the size limit inline, with its attributes', async () => {
     const url = await createQueue('edge');
     const body = JSON.stringify('x'.repeat(262_144 - 1_024 - 2));
     await send(url, message('msg_edge', { body }), message('msg_over', { body: `${body} ` }));
@@ -110,7 +110,7 @@ describe('a message to SQS', () => {
     expect(received.map(({ Body }) => Body?.length === body.length)).toEqual([true, false]);
   });
 
-  it('to a queue that is not there fails', async () => {
+  it('fails if the queue does not exist', async () => {
     await expect(send(`${endpoint}/000000000000/nowhere`, message('msg_1'))).rejects.toThrow();
   });
 });

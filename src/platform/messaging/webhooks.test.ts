@@ -54,8 +54,8 @@ const send = async (to: string, { allowPrivate = true, timeoutMs = 60_000 } = {}
   }
 };
 
-describe('a webhook', () => {
-  it('is signed as Standard Webhooks says: the receiver can verify it', async () => {
+describe('webhook delivery', () => {
+  it('signs a webhook so that a Standard Webhooks receiver can verify it', async () => {
     await send(`${url}/hook`);
     const [call] = received;
     expect(call).toMatchObject({
@@ -74,39 +74,36 @@ describe('a webhook', () => {
     ).toThrow();
   });
 
-  it.each([400, 401, 404, 429, 500, 503])(
-    'answered %s has failed, and may be tried again',
-    async (status) => {
-      answer = { status };
-      const failure = await send(url).catch((error: unknown) => error);
-      expect(failure).toBeInstanceOf(Error);
-      expect(failure).not.toBeInstanceOf(PermanentJobError);
-      expect((failure as Error).message).toContain(String(status));
-    },
-  );
+  it.each([400, 401, 404, 429, 500, 503])('treats status %s as a retryable failure', async (status) => {
+    answer = { status };
+    const failure = await send(url).catch((error: unknown) => error);
+    expect(failure).toBeInstanceOf(Error);
+    expect(failure).not.toBeInstanceOf(PermanentJobError);
+    expect((failure as Error).message).toContain(String(status));
+  });
 
-  it.each([301, 302, 307, 308])('is not sent on where the answer is a redirect (%s)', async (status) => {
+  it.each([301, 302, 307, 308])('does not follow a %s redirect', async (status) => {
     answer = { status, headers: { location: `${url}/elsewhere` } };
     await expect(send(`${url}/first`)).rejects.toThrow(`found ${status}`);
     expect(received.map(({ path }) => path)).toEqual(['/first']);
   });
 
-  it('answered 410 is given up: nobody wants it any more', async () => {
+  it('treats status 410 as a permanent failure', async () => {
     answer = { status: 410 };
     await expect(send(url)).rejects.toThrow(PermanentJobError);
   });
 
-  it('that nobody answers in time has failed', async () => {
+  it('fails if the receiver does not respond in time', async () => {
     answer = { status: 204, hang: true };
     await expect(send(url, { timeoutMs: 200 })).rejects.toThrow('within 0.2 s');
   });
 
-  it('is delivered by the status of its answer, however slowly the rest comes', async () => {
+  it('succeeds on a 2xx status even if the response body never ends', async () => {
     answer = { status: 200, drips: true };
     await send(url, { timeoutMs: 1_000 });
   });
 
-  it('is not tried for a while where the receiver is silent; then once, and as usual after an answer', async () => {
+  it('pauses an unresponsive receiver, probes it once, and resumes after a response', async () => {
     let now = Date.now();
     const webhooks = openWebhooks({
       secret,
@@ -131,7 +128,7 @@ describe('a webhook', () => {
   });
 });
 
-describe('without leave for private addresses', () => {
+describe('with private addresses forbidden', () => {
   it.each([
     'https://127.0.0.1/',
     'https://2130706433/',
@@ -163,25 +160,25 @@ describe('without leave for private addresses', () => {
     'https://a.localhost:8443/',
     'https://example.com:0/',
     'not a url',
-  ])('%s is refused', (target) => {
+  ])('rejects the callback URL %s', (target) => {
     expect(callbackProblem(target, { allowPrivate: false })).toBeDefined();
   });
 
-  it('a refused address is given up before any connection', async () => {
+  it('fails permanently on a forbidden address without connecting', async () => {
     for (const target of [url, url.replace('http:', 'https:')])
       await expect(send(target, { allowPrivate: false })).rejects.toThrow(PermanentJobError);
     expect(received).toEqual([]);
   });
 
-  it('public addresses are no problem', () => {
+  it('accepts public https addresses', () => {
     for (const target of ['https://example.com/hook', 'https://8.8.8.8/', 'https://[2600::1]:8443/x?y=z'])
       expect(callbackProblem(target, { allowPrivate: false })).toBeUndefined();
     expect(isPublicAddress('not an address')).toBe(false);
   });
 });
 
-describe('with leave for private addresses', () => {
-  it('credentials in the address are refused all the same', () => {
+describe('with private addresses allowed', () => {
+  it('still rejects credentials in the URL', () => {
     expect(callbackProblem('http://user:secret@127.0.0.1/', { allowPrivate: true })).toBeDefined();
     expect(callbackProblem('http://127.0.0.1/', { allowPrivate: true })).toBeUndefined();
   });

@@ -29,8 +29,8 @@ const stored = async (): Promise<number[]> => {
   return rows.map(({ numero }) => numero);
 };
 
-describe('calls of batched work', () => {
-  it('go together where they come together, and each has its own answer', async () => {
+describe('batched calls', () => {
+  it('combines concurrent calls into one batch and gives each its own result', async () => {
     const batches: number[][] = [];
     const store = storing(batches);
     const answers = await Promise.all([1, 2, 3].map((number) => store(database.pool, number)));
@@ -38,7 +38,7 @@ describe('calls of batched work', () => {
     expect(batches).toEqual([[1, 2, 3]]);
   });
 
-  it('wait for the batch that runs, and go together after it', async () => {
+  it('queues calls during a running batch and runs them as the next batch', async () => {
     const batches: number[][] = [];
     const { promise: gate, resolve: open } = Promise.withResolvers<void>();
     const store = batched(async (_: Pool, numbers: readonly number[]) => {
@@ -56,7 +56,7 @@ describe('calls of batched work', () => {
     expect(batches).toEqual([[1], [2, 3]]);
   });
 
-  it('are at most 64 of one batch', async () => {
+  it('limits a batch to 64 items', async () => {
     const batches: number[][] = [];
     const store = storing(batches);
     await Promise.all(Array.from({ length: 150 }, (_, number) => store(database.pool, number)));
@@ -64,7 +64,7 @@ describe('calls of batched work', () => {
     expect(await stored()).toHaveLength(150);
   });
 
-  it('of other dependencies are batches of their own', async () => {
+  it('batches calls with different dependencies separately', async () => {
     const together: string[] = [];
     const work = batched(async ({ name }: { name: string }, items: readonly string[]) => {
       together.push(`${name}: ${items.join(' ')}`);
@@ -76,8 +76,8 @@ describe('calls of batched work', () => {
   });
 });
 
-describe('a batch', () => {
-  it('that PostgreSQL refuses is done item by item: only what is wrong itself fails', async () => {
+describe('batch failures', () => {
+  it('retries a rejected batch item by item, so that only invalid items fail', async () => {
     const batches: number[][] = [];
     const store = storing(batches);
     const outcomes = await Promise.allSettled([1, -2, 3, 1].map((number) => store(database.pool, number)));
@@ -88,7 +88,7 @@ describe('a batch', () => {
     expect(await stored()).toEqual([1, 3]);
   });
 
-  it('whose connection is lost fails whole and is not done again: it may be committed', async () => {
+  it('fails the whole batch without a retry if the connection is lost, since it may have committed', async () => {
     const batches: number[][] = [];
     const store = batched(async (db: Pool, numbers: readonly number[]) => {
       batches.push([...numbers]);
@@ -100,7 +100,7 @@ describe('a batch', () => {
     expect(batches).toEqual([[1, 2]]);
   });
 
-  it('that answers too few of its items fails, and leaves none waiting', async () => {
+  it('fails every call if the work returns too few results', async () => {
     const work = batched(async (_: Pool, items: readonly number[]) => items.slice(1));
     const outcomes = await Promise.allSettled([1, 2].map((item) => work(database.pool, item)));
     for (const outcome of outcomes)
@@ -110,7 +110,7 @@ describe('a batch', () => {
       });
   });
 
-  it('waits for a lock only where it is one item', () => {
+  it('sets a lock timeout only for batches of several items', () => {
     expect(batchLockTimeout([1])).toBeNull();
     expect(batchLockTimeout([1, 2])).toBe('1s');
   });

@@ -29,14 +29,14 @@ const failureOf = (work: Promise<unknown>): Promise<unknown> =>
     (error: unknown) => error,
   );
 
-describe('a connection to a machine that is lost', () => {
+describe('connections to a lost server', () => {
   const proxied = async (): Promise<{ proxy: TcpProxy; pool: pg.Pool }> => {
     const proxy = await startTcpProxy(database.url);
     opened.defer(proxy.close);
     return { proxy, pool: open({ url: proxy.url, idleCheckMs: 500 }) };
   };
 
-  it.concurrent('is cut, its statement fails as with the database away, and the next one finds the new machine', async () => {
+  it.concurrent('cuts a lost connection, reports the database as unavailable, and reconnects for the next statement', async () => {
     const { proxy, pool } = await proxied();
     const begun = performance.now();
     const waiting = failureOf(
@@ -52,27 +52,27 @@ describe('a connection to a machine that is lost', () => {
     expect((await pool.query('SELECT 1 AS one')).rows).toEqual([{ one: 1 }]);
   });
 
-  it.concurrent('ends no process where its last word comes before anybody listens', async () => {
+  it.concurrent('does not crash on a connection error that has no listener yet', async () => {
     const client = await open().connect();
     expect(() => client.emit('error', new Error('terminating connection'))).not.toThrow();
     client.release(true);
   });
 
-  it.concurrent('is not taken for one whose statement takes long', async () => {
+  it.concurrent('does not mistake a slow statement for a lost connection', async () => {
     const { rows } = await open({ idleCheckMs: 500 }).query('SELECT pg_sleep(1.5), 1 AS one');
     expect(rows).toMatchObject([{ one: 1 }]);
   });
 });
 
-it('the server is asked to look after clients that fall silent, and to end long statements', async () => {
+it('sets TCP keepalive and the statement timeout on the server', async () => {
   const { rows } = await open({ statementSeconds: 60 }).query(
     "SELECT current_setting('tcp_keepalives_idle') AS idle, current_setting('statement_timeout') AS longest",
   );
   expect(rows).toEqual([{ idle: '30', longest: '1min' }]);
 });
 
-describe('a database that takes no writes', () => {
-  it('is away, also on connections that are open already, until it takes them again', async () => {
+describe('a read-only database', () => {
+  it('treats a read-only database as unavailable, also on open connections, until it accepts writes again', async () => {
     const pool = open({ max: 1 });
     await checkWritable(pool);
     const name = new URL(database.url).pathname.slice(1);
@@ -90,8 +90,8 @@ describe('a database that takes no writes', () => {
   });
 });
 
-describe('a password', () => {
-  it('is read anew for each connection, so that it may be rotated', async () => {
+describe('password rotation', () => {
+  it('rereads the password for each new connection', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'lastro-password-'));
     opened.defer(() => rm(folder, { recursive: true }));
     const file = join(folder, 'password');

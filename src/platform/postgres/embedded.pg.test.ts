@@ -78,7 +78,7 @@ const hold = async (command = [process.execPath, holder, home]) => {
 };
 
 describe('one server, many processes', () => {
-  it('serves UTF-8, UTC and scram, keeps its data and its port, and ends with its last user', async () => {
+  it('uses UTF-8, UTC and SCRAM, keeps its data and port across restarts, and stops with its last user', async () => {
     await prepare();
     const first = await start();
     const second = await start();
@@ -115,14 +115,14 @@ describe('one server, many processes', () => {
     await client.end();
   });
 
-  it('lets two processes make the database at once', async () => {
+  it('lets two processes create the database concurrently', async () => {
     const [other, server] = await Promise.all([hold(), start()]);
     expect(other.answer.url).toBe(server.url);
     await other.kill('SIGTERM');
     expect(await query(server.url, 'SELECT 1 AS n')).toEqual([{ n: 1 }]);
   });
 
-  it('joins the server that a killed process left, and starts it again on its port where it dies, with what was committed', async () => {
+  it("reuses a killed process's server, and restarts a crashed server on the same port with its data", async () => {
     await prepare();
     const other = await hold();
     await other.kill('SIGKILL');
@@ -142,7 +142,7 @@ describe('one server, many processes', () => {
   });
 });
 
-describe('what a start may find', () => {
+describe('start-up conditions', () => {
   /** Creates just enough of a cluster for the checks that run before its server starts. */
   const madeBy = async (version: string): Promise<string> => {
     const data = join(home, 'postgres', 'data');
@@ -154,7 +154,7 @@ describe('what a start may find', () => {
   it.each([
     ['a process that is gone', 999_999_999],
     ['another program', process.pid],
-  ])('removes a lock file of %s', async (_, pid) => {
+  ])('removes a stale lock file that names %s', async (_, pid) => {
     const data = join(home, 'postgres', 'data');
     await mkdir(data, { recursive: true });
     await writeFile(
@@ -173,12 +173,12 @@ describe('what a start may find', () => {
     expect(await readFile(join(data, 'PG_VERSION'), 'utf8')).toBe('99\n');
   });
 
-  it('says when the password is gone', async () => {
+  it('reports a missing password file', async () => {
     await madeBy((await findPostgresBinaries()).version);
     await expect(start()).rejects.toThrow(/password file of the embedded database .* is missing/);
   });
 
-  it('takes another port where the last one is in use, and refuses a fixed one', async () => {
+  it('picks another port if the last one is in use, but fails if a fixed port is', async () => {
     await prepare();
     const first = await start();
     const port = Number(new URL(first.url).port);
@@ -194,7 +194,7 @@ describe('what a start may find', () => {
     }
   });
 
-  it('says that the disk is full and leaves nothing half-made', async () => {
+  it('reports a full disk and leaves no partial database', async () => {
     // A file size limit makes writes fail like a full disk, without needing root or a separate file system.
     const command = ['/bin/sh', '-c', 'ulimit -f 2000; exec "$@"', 'sh', process.execPath, holder, home];
     const { answer, kill } = await hold(command);
@@ -203,7 +203,7 @@ describe('what a start may find', () => {
     expect(await readdir(home)).toEqual(['.gitignore']);
   });
 
-  it('removes what a killed process left half-made, and leaves what another one makes', async () => {
+  it("removes a killed process's partial database folder, but not a live process's", async () => {
     const { pid: ended = 0 } = spawnSync('true');
     for (const pid of [ended, process.ppid])
       await mkdir(join(home, `postgres.new-${pid}`), { recursive: true });
@@ -225,15 +225,15 @@ describe('what a start may find', () => {
     expect(await query((await start()).url, 'SELECT 1 AS n')).toEqual([{ n: 1 }]);
   });
 
-  it('is a plain message, not a stack trace', async () => {
+  it('throws an ExpectedError if the home is a file', async () => {
     await writeFile(home, 'a file where the folder should be');
     await expect(start()).rejects.toThrow(ExpectedError);
     await rm(home);
   });
 });
 
-describe('the log', () => {
-  it('is cut when it grows, with the last part kept beside it', async () => {
+describe('the server log', () => {
+  it('truncates an oversized log and keeps its tail in a second file', async () => {
     const path = join(folder, 'server.log');
     await writeFile(path, 'abcdefghij');
     await boundLog(path, 10);
@@ -244,15 +244,15 @@ describe('the log', () => {
   });
 });
 
-describe('the programs', () => {
-  it('run and are of one version', async () => {
+describe('findPostgresBinaries', () => {
+  it('finds working postgres and initdb programs of the same version', async () => {
     const { postgres, initdb } = await findPostgresBinaries();
     const [server, maker] = await Promise.all([run(postgres, ['-V']), run(initdb, ['-V'])]);
     expect(server.stdout).toMatch(/PostgreSQL\) 18\./);
     expect(maker.stdout.split(' ').at(-1)).toBe(server.stdout.split(' ').at(-1));
   });
 
-  it('may be those of the machine', async () => {
+  it('uses the programs in a given folder, and rejects a folder without them', async () => {
     const found = await findPostgresBinaries();
     expect(await findPostgresBinaries(dirname(found.postgres))).toEqual(found);
     await expect(findPostgresBinaries('/nowhere')).rejects.toThrow('LASTRO_POSTGRES_BIN: expected a folder');

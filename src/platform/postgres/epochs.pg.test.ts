@@ -60,7 +60,7 @@ const copyTable = async (table: string): Promise<void> => {
 };
 
 describe('a database that is copied to another server', () => {
-  it('begins an epoch there, and a reader at its cursor gets the rest of the old one and all of the new', async () => {
+  it("starts a new epoch after a move, and a reader's cursor continues across both epochs", async () => {
     // Advance the old server's transaction id beyond the new server's.
     for (let count = 0; count < 40; count++) await old.pool.query('SELECT pg_current_xact_id()');
     expect(await ensureEpoch(old.pool)).toBeUndefined();
@@ -83,7 +83,7 @@ describe('a database that is copied to another server', () => {
     expect(rows.map(({ sequencia }) => Number(sequencia))).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('begins one also where only rows were copied and say that they are of the future', async () => {
+  it('starts a new epoch if copied rows have future transaction ids', async () => {
     await moved.query('UPDATE mensagens SET transacao = (5::bigint << 48) + 7 WHERE mensagem_id = $1', [
       'm5',
     ]);
@@ -92,7 +92,7 @@ describe('a database that is copied to another server', () => {
     expect((await read(moved)).ids.at(-1)).toBe('m6');
   });
 
-  it('begins one for several processes that start at once', async () => {
+  it('starts only one new epoch when several processes start at once', async () => {
     await moved.query("UPDATE epocas SET servidor = 'another/1'");
     const found = await Promise.all([ensureEpoch(moved), ensureEpoch(moved), ensureEpoch(moved)]);
     expect(found.toSorted()).toEqual([7, undefined, undefined]);

@@ -33,31 +33,31 @@ describe('migrate', () => {
   );
   afterAll(() => database.drop());
 
-  it('has nothing to do on a database of this version', async () => {
+  it('applies nothing to an up-to-date database', async () => {
     expect(await migrate(database.pool, shipped)).toEqual([]);
   });
 
-  it('applies what is missing in order, once', async () => {
+  it('applies missing migrations in order, once', async () => {
     expect(await migrate(database.pool, [...shipped, first, second])).toEqual([first.name, second.name]);
     expect(await migrate(database.pool, [...shipped, first, second])).toEqual([]);
     const { rows } = await database.pool.query('SELECT n FROM uma');
     expect(rows).toEqual([{ n: 1 }]);
   });
 
-  it('fills a hole that another branch left', async () => {
+  it('applies a missing migration numbered between applied ones', async () => {
     await migrate(database.pool, [...shipped, first, second]);
     const between = migration(9002, 'CREATE TABLE entre (n integer)');
     expect(await migrate(database.pool, [...shipped, first, between, second])).toEqual([between.name]);
   });
 
-  it('lets many processes start at once', async () => {
+  it('applies each migration once when many processes start at once', async () => {
     const pools = Array.from({ length: 8 }, () => openPool({ url: database.url, max: 1 }));
     const applied = await Promise.all(pools.map((pool) => migrate(pool, [...shipped, first, second])));
     await Promise.all(pools.map((pool) => pool.end()));
     expect(applied.flat().sort()).toEqual([first.name, second.name]);
   });
 
-  it('rolls back one that fails, keeps those before it and names file and line', async () => {
+  it('rolls back a failed migration, keeps earlier ones, and names the file and line', async () => {
     const broken = migration(9004, 'CREATE TABLE tres (n integer);\nCREATE TABLE uma (n integer);\nSELEKT 1');
     await expect(migrate(database.pool, [...shipped, first, broken])).rejects.toThrow(
       /9004_made_up\.sql failed at line 3: syntax error/,
@@ -73,7 +73,7 @@ describe('migrate', () => {
     await expect(migrate(database.pool, shipped)).rejects.toThrow(/newer lastro: it has .*9001_made_up\.sql/);
   });
 
-  it('works with what a newer version has only added, so that a deployment can be rolled back', async () => {
+  it("accepts a newer version's compatible migrations, so that a deployment can be rolled back", async () => {
     const added = { ...first, compatible: true };
     await migrate(database.pool, [...shipped, added]);
     expect(await migrate(database.pool, shipped)).toEqual([]);
@@ -100,7 +100,7 @@ describe('readMigrations', () => {
   });
   afterAll(() => rm(folder, { recursive: true }));
 
-  it('sorts by number and gives the same checksum for other line ends', async () => {
+  it('sorts migrations by number and ignores line endings in the checksum', async () => {
     await writeFile(join(folder, '0002_b.sql'), 'SELECT 1;\r\nSELECT 2;\r\n');
     await writeFile(join(folder, '0001_a.sql'), 'SELECT 1;\nSELECT 2;\n');
     const [a, b] = await readMigrations(folder);
@@ -108,7 +108,7 @@ describe('readMigrations', () => {
     expect(a?.checksum).toBe(b?.checksum);
   });
 
-  it('believes a file that it only adds, unless its text says otherwise', async () => {
+  it('reads the compatible marker, and rejects it on a migration that renames something', async () => {
     const own = await mkdtemp(join(tmpdir(), 'lastro-migrations-'));
     await writeFile(join(own, '0001_a.sql'), '-- compatible\nCREATE TABLE uma (n integer);');
     await writeFile(join(own, '0002_b.sql'), 'CREATE TABLE duas (n integer);');
@@ -118,7 +118,7 @@ describe('readMigrations', () => {
     await rm(own, { recursive: true });
   });
 
-  it('refuses a number used twice, one left out, and a name of another form', async () => {
+  it('rejects a duplicate number, a gap in the numbers, and a malformed file name', async () => {
     await writeFile(join(folder, '0002_c.sql'), '');
     await expect(readMigrations(folder)).rejects.toThrow(/0002_c\.sql: expected the number 3 after 0002_b/);
     await rename(join(folder, '0002_c.sql'), join(folder, '0004_c.sql'));

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { iamToken, passwordFrom } from './password.ts';
 
-describe('a token for Amazon RDS', () => {
-  it('is what the signer of the AWS SDK makes of the same role, address and time', () => {
+describe('Amazon RDS IAM tokens', () => {
+  it("matches the AWS SDK's token for the same credentials, address and time", () => {
     const token = iamToken(
       {
         host: 'desk.cluster-abc.sa-east-1.rds.amazonaws.com',
@@ -23,7 +23,7 @@ describe('a token for Amazon RDS', () => {
     );
   });
 
-  it('is only made for a host of Amazon, and no other source of passwords is taken', () => {
+  it('rejects aws-iam for a non-RDS host, and unknown password sources', () => {
     expect(() => passwordFrom('aws-iam', { host: 'db.example' })).toThrow(
       'rds.amazonaws.com, found db.example',
     );

@@ -10,7 +10,7 @@ beforeAll(async () => {
 });
 afterAll(() => database.drop());
 
-it('shows what was read last while there is no answer, and nothing where there is no row', async () => {
+it('keeps the last value while the query hangs or fails, and reports nothing without rows', async () => {
   const { pool: db } = database;
   const metrics = openMetrics('test');
   const metric = { name: 'faults', help: 'Faults that were found.' };

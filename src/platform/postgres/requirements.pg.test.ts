@@ -30,7 +30,7 @@ it('decides orders in a database whose defaults an operator changed', async () =
   expect(orders.filter(({ status }) => status === 'completed')).toHaveLength(20);
 });
 
-it('tells a role that owns only its schema what to ask for, and works with exactly that', async () => {
+it('names the statements that a role owning only its schema needs, and installs once they have run', async () => {
   const server = await testDatabase();
   const name = `plain_${crypto.randomUUID().slice(0, 8)}`;
   await server.pool.query(`CREATE ROLE ${name} LOGIN PASSWORD 'x'`);
@@ -56,7 +56,7 @@ it('tells a role that owns only its schema what to ask for, and works with exact
   await (await openJobs({ url: DATABASE_URL, queues: [], works: false, log: silentLog() })).close();
 });
 
-it('takes a URL with several hosts, and skips one that is down', async () => {
+it('accepts a URL with several hosts, and skips one that is down', async () => {
   const database = await testDatabase();
   onTestFinished(database.drop);
   const { host } = new URL(database.url);

@@ -89,7 +89,7 @@ describe('the audit trail', () => {
     expect((await verify()).faults).toContainEqual({ batch: 1, fault: 'the published seal does not match' });
   });
 
-  it('is only appended to', async () => {
+  it('rejects updates, deletes and truncation of the trail', async () => {
     await append(1);
     for (const sql of [
       `UPDATE trilha_auditoria SET quem = 'x'`,
@@ -99,7 +99,7 @@ describe('the audit trail', () => {
       await expect(database.pool.query(sql)).rejects.toThrow('append-only');
   });
 
-  it('is sealed in batches that follow on each other, each published once', async () => {
+  it('seals the trail in chained batches, each published once', async () => {
     await threeSeals();
     await append(2);
     expect(await verify()).toEqual({
@@ -121,7 +121,7 @@ describe('the audit trail', () => {
     expect(await readdir(join(home, 'store/audit/seals'))).toHaveLength(3);
   });
 
-  it('needs no seal where nothing was appended', async () => {
+  it('creates no seal if nothing was appended', async () => {
     expect(await seal()).toBe(0);
     await append(1);
     await seal();
@@ -129,7 +129,7 @@ describe('the audit trail', () => {
     expect(await verify()).toMatchObject({ batches: 1, records: 1 });
   });
 
-  it('is sealed in the order of numbers, not of their digits', async () => {
+  it('orders rows by sequence number numerically, not as text', async () => {
     await database.pool.query('ALTER TABLE trilha_auditoria ALTER COLUMN sequencia RESTART WITH 95');
     await database.pool.query(
       `INSERT INTO trilha_auditoria (quando, quem, acao, recurso) SELECT now(), 'x', 'y', 'z' FROM generate_series(1, 20)`,
@@ -140,7 +140,7 @@ describe('the audit trail', () => {
     expect(await verify()).toMatchObject({ intact: true, records: 20, unsealed: 0 });
   });
 
-  it('is published by the next run where one was killed before it', async () => {
+  it('publishes a seal on the next run if the previous run failed before publishing', async () => {
     await append(3);
     await transactionsOver(database.pool);
     const broken = { ...store.store, put: async () => Promise.reject(new Error('killed')) };
@@ -154,8 +154,8 @@ describe('the audit trail', () => {
   });
 });
 
-describe('acts that are under way while the trail is sealed', () => {
-  it('are in a later seal, however late they commit: no row slips in behind', async () => {
+describe('sealing during open transactions', () => {
+  it('includes a late-committing row in a later seal', async () => {
     const slow = new pg.Client({ connectionString: database.url });
     await slow.connect();
     await slow.query('BEGIN');
@@ -170,7 +170,7 @@ describe('acts that are under way while the trail is sealed', () => {
     expect(await verify()).toMatchObject({ intact: true, records: 4, unsealed: 0 });
   });
 
-  it('leave no gap, with many writers and several sealers at once', async () => {
+  it('seals every row with many concurrent writers and sealers', async () => {
     let writing = true;
     const sealer = async (): Promise<void> => {
       while (writing) await sealNow();
@@ -186,7 +186,7 @@ describe('acts that are under way while the trail is sealed', () => {
   });
 });
 
-describe('it is noticed when', () => {
+describe('tamper detection', () => {
   const faultsOf = async (): Promise<AuditVerdict['faults']> => {
     const verdict = await verify();
     expect(verdict.intact).toBe(false);
@@ -195,17 +195,17 @@ describe('it is noticed when', () => {
 
   beforeEach(threeSeals);
 
-  it('a row was changed', async () => {
+  it('detects a changed row', async () => {
     await tamper(`UPDATE trilha_auditoria SET quem = 'joana' WHERE sequencia = 7`);
     expect(await faultsOf()).toEqual([{ batch: 2, fault: 'a row was changed after it was sealed' }]);
   });
 
-  it('a row was removed', async () => {
+  it('detects a deleted row', async () => {
     await tamper('DELETE FROM trilha_auditoria WHERE sequencia = 2');
     expect(await faultsOf()).toEqual([{ batch: 1, fault: 'expected 5 rows, found 4' }]);
   });
 
-  it('a row was put among the sealed ones', async () => {
+  it('detects a row inserted among sealed rows', async () => {
     await tamper(
       `INSERT INTO trilha_auditoria (transacao, quando, quem, acao, recurso)
        SELECT transacao, now(), 'x', 'y', 'z' FROM trilha_auditoria WHERE sequencia = 6`,
@@ -213,7 +213,7 @@ describe('it is noticed when', () => {
     expect(await faultsOf()).toEqual([{ batch: 2, fault: 'expected 3 rows, found 4' }]);
   });
 
-  it('the end of the table was cut off, and the seals with it', async () => {
+  it('detects deletion of the newest rows together with their seal', async () => {
     await tamper('DELETE FROM trilha_auditoria WHERE sequencia > 8');
     await tamper('DELETE FROM selos_auditoria WHERE lote = 3');
     expect(await faultsOf()).toEqual([
@@ -224,7 +224,7 @@ describe('it is noticed when', () => {
     ]);
   });
 
-  it('a seal was removed', async () => {
+  it('detects a deleted seal', async () => {
     await tamper('DELETE FROM selos_auditoria WHERE lote = 2');
     expect(await faultsOf()).toEqual([
       { batch: 3, fault: 'seal 2 is missing' },
@@ -237,7 +237,7 @@ describe('it is noticed when', () => {
     ]);
   });
 
-  it('a seal was replaced by one that another key signed', async () => {
+  it('detects a seal replaced by one signed with another key', async () => {
     const others = await loadSigningKeys({ path: join(home, 'others.json'), createIfAbsent: true });
     await tamper('DELETE FROM selos_auditoria WHERE lote = 3');
     await tamper(`UPDATE trilha_auditoria SET quem = 'joana' WHERE sequencia > 8`);
@@ -252,7 +252,7 @@ describe('it is noticed when', () => {
     ]);
   });
 
-  it('rows and seals were made again with the right key: the one published before is still there', async () => {
+  it('detects rows resealed with the right key, through the seal published earlier', async () => {
     await tamper('DELETE FROM selos_auditoria WHERE lote = 3');
     await tamper(`UPDATE trilha_auditoria SET quem = 'joana' WHERE sequencia > 8`);
     await seal();
@@ -264,7 +264,7 @@ describe('it is noticed when', () => {
     ]);
   });
 
-  it('a published seal was altered or removed', async () => {
+  it('detects an altered or deleted published seal', async () => {
     const seals = join(home, 'store/audit/seals');
     const [first = '', second = ''] = (await readdir(seals)).toSorted();
     await writeFile(join(seals, first), `x${await readFile(join(seals, first), 'utf8')}`);
@@ -276,7 +276,7 @@ describe('it is noticed when', () => {
   });
 });
 
-it('is intact where it is sealed while it is checked', async () => {
+it('reports an intact trail if a seal is added during verification', async () => {
   await append(1);
   await seal();
   const meanwhile = async function* (prefix: string) {
@@ -294,7 +294,7 @@ it('is intact where it is sealed while it is checked', async () => {
 
 // This test must be last, since the epoch that it starts persists.
 describe('a database that is restored to an earlier time', () => {
-  it('goes on being sealed, and the trail says what it lost and who restored it', async () => {
+  it('keeps sealing after a restore, and records the lost seals and who restored it', async () => {
     await threeSeals();
     // Simulates a restore: the newest rows and their seal are lost, and the seal's number is reused.
     await tamper('DELETE FROM trilha_auditoria WHERE sequencia > 8');

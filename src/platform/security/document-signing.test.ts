@@ -39,8 +39,8 @@ const open = (more: { DOCUMENT_CERTIFICATE?: string; DOCUMENT_CERTIFICATE_PASSWO
     DOCUMENT_CERTIFICATE_PASSWORD: more.DOCUMENT_CERTIFICATE_PASSWORD,
   });
 
-describe('the signer of documents', () => {
-  it('makes a certificate once, and signs the same bytes the same way ever after', async () => {
+describe('the PDF signer', () => {
+  it('generates a certificate once, and signs deterministically', async () => {
     const [first, second] = [await open(), await open()];
     const pdf = await blank();
     expect(await second.sign(pdf, at)).toEqual(await first.sign(pdf, at));
@@ -57,7 +57,7 @@ describe('the signer of documents', () => {
     expect(await hashOn('.')).toBe((await open()).certificateHash);
   });
 
-  it('covers every byte but those of the signature itself', async () => {
+  it('the signature covers every byte of the PDF except itself', async () => {
     const signer = await open();
     const signed = await signer.sign(await blank(), at);
     const checked = checkPdfSignature(signed);
@@ -89,7 +89,7 @@ describe('the signer of documents', () => {
     expect(await metrics.metrics()).toMatch(/lastro_document_certificate_remaining_seconds\{.*\} 1728000\n/);
   });
 
-  it("takes the bank's own file, and says what is wrong with one that it can't open", async () => {
+  it("loads the bank's PKCS#12 file, and reports one that cannot be opened", async () => {
     const text = await readFile(join(home, 'document-certificate.pem'), 'utf8');
     const key = forge.pki.privateKeyFromPem(text);
     const certificate = forge.pki.certificateFromPem(text.slice(text.indexOf('-----BEGIN CERTIFICATE')));

@@ -27,7 +27,7 @@ const keysOf = (config: ReturnType<typeof machine>) => installationKeys(config, 
 const another = 'does not match the value registered for this installation';
 
 describe('the secrets of an installation', () => {
-  it('are made once, and those of another home are refused', async () => {
+  it('generates secrets once, and rejects different ones from another home', async () => {
     const made = await secretOf(machine('one'));
     expect(await secretOf(machine('one'))).toBe(made);
     const others = machine('two', await newSecrets());
@@ -37,12 +37,12 @@ describe('the secrets of an installation', () => {
     await expect(keysOf(others)).rejects.toThrow(`CERTIFICATE_KEYS ${another}`);
   });
 
-  it('are those of one machine where two begin at once', async () => {
+  it("accepts only one machine's secret when several start at once", async () => {
     const begun = await Promise.allSettled(['one', 'two', 'three'].map((home) => secretOf(machine(home))));
     expect(begun.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
   });
 
-  it('are never made beside a DATABASE_URL, only taken from settings or from a home that has them', async () => {
+  it('never generates secrets with a DATABASE_URL, and takes them from the settings', async () => {
     const DATABASE_URL = database.url;
     const bare = machine('one', { DATABASE_URL });
     await expect(secretOf(bare)).rejects.toThrow('generate the secrets with `lastro secrets new`');
@@ -55,7 +55,7 @@ describe('the secrets of an installation', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('may be changed on purpose; the old one is refused from then on', async () => {
+  it('accepts a changed secret on request, and then rejects the old one', async () => {
     const old = machine('one');
     await secretOf(old);
     const { WEBHOOK_SECRET } = await newSecrets();
@@ -79,7 +79,7 @@ describe.each([
       ? (await keysOf(machine('one'))).kid
       : installationSecret(machine('one'), database.pool, name);
 
-  it('is not generated again, and works once it is restored', async () => {
+  it('does not regenerate a lost secret file, and works once it is restored', async () => {
     const first = await start();
     const backup = await readFile(path());
     await rm(path());
@@ -89,14 +89,14 @@ describe.each([
     expect(await start()).toBe(first);
   });
 
-  it('is replaced on request', async () => {
+  it('replaces a lost secret file on request', async () => {
     const first = await start();
     await rm(path());
     await acceptSecret(machine('one'), database.pool, name, 'plantão');
     expect(await start()).not.toBe(first);
   });
 
-  it('is not accepted when it is empty', async () => {
+  it('rejects an empty secret file', async () => {
     await start();
     await writeFile(path(), '');
     await expect(start()).rejects.toThrow(/restore/i);
@@ -104,8 +104,8 @@ describe.each([
   });
 });
 
-describe('signing keys that are rotated', () => {
-  it('are known with the older ones; who lacks the new one is refused once it has signed', async () => {
+describe('signing key rotation', () => {
+  it('requires every process to have all keys that have been used for signing', async () => {
     const given = await newSecrets();
     const before = machine('two', given);
     await keysOf(before);

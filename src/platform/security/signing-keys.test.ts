@@ -26,7 +26,7 @@ const stored = async (): Promise<{ keys: Record<string, unknown>[] }> =>
   JSON.parse(await readFile(path, 'utf8'));
 
 describe('loadSigningKeys', () => {
-  it('makes the file once, readable by its owner alone, and finds the same keys afterwards', async () => {
+  it('creates the key file once with mode 0600, and loads the same keys afterwards', async () => {
     const made = await loadSigningKeys({ path });
     expect((await stat(path)).mode & 0o777).toBe(0o600);
     expect((await loadSigningKeys({ path })).kid).toBe(made.kid);
@@ -60,7 +60,7 @@ describe('loadSigningKeys', () => {
     expect(kids[0]).toBe((await loadSigningKeys({ path })).kid);
   });
 
-  it('does not make keys at a path that the operator named', async () => {
+  it('does not generate keys at a path that the operator configured', async () => {
     const settings = { CERTIFICATE_KEYS: undefined, LASTRO_HOME: folder, DATABASE_URL: undefined };
     expect(() => signingKeysFile({ ...settings, CERTIFICATE_KEYS: path })).toThrow(/does not exist/);
     await expect(loadSigningKeys({ path, createIfAbsent: false })).rejects.toThrow(/does not exist/);
@@ -83,7 +83,7 @@ describe('loadSigningKeys', () => {
     ],
     ['a public key first', (text: string) => text.replace(/,"d":"[^"]*"/, ''), /no private part \("d"\)/],
     ['an RSA key', (text: string) => text.replace('"OKP"', '"RSA"'), /\/keys\/0\/kty/],
-  ])('refuses %s and says so without showing the key', async (_, damage, message) => {
+  ])('rejects %s without revealing the key', async (_, damage, message) => {
     await loadSigningKeys({ path });
     const text = await readFile(path, 'utf8');
     await writeFile(path, damage(text));
@@ -95,7 +95,7 @@ describe('loadSigningKeys', () => {
 });
 
 describe('rotation', () => {
-  it('signs with the new key, verifies with all, and forgets the private half of the old ones', async () => {
+  it('signs with the new key, verifies with all keys, and discards the old private keys', async () => {
     const old = await loadSigningKeys({ path });
     const before = await signJws({ keys: old, type: 't' }, 'before');
     const rotated = await rotateSigningKeys(path);
@@ -117,7 +117,7 @@ describe('rotation', () => {
     expect((await stat(path)).mode & 0o777).toBe(0o600);
   });
 
-  it('loses no key when two rotations meet: one of them is refused', async () => {
+  it('rejects one of two concurrent rotations, so that no key is lost', async () => {
     await loadSigningKeys({ path });
     const settled = await Promise.allSettled([rotateSigningKeys(path), rotateSigningKeys(path)]);
     expect(settled.map((one) => one.status).sort()).toEqual(['fulfilled', 'rejected']);
@@ -126,7 +126,7 @@ describe('rotation', () => {
     expect((await stored()).keys).toHaveLength(3);
   });
 
-  it('leaves a damaged file as it is', async () => {
+  it('rotation leaves a damaged key file unchanged', async () => {
     await loadSigningKeys({ path });
     await writeFile(path, 'damaged');
     await expect(rotateSigningKeys(path)).rejects.toThrow(/not valid JSON/);
@@ -135,18 +135,18 @@ describe('rotation', () => {
 });
 
 describe('JWS', () => {
-  it('signs the same text into the same bytes', async () => {
+  it('signs deterministically', async () => {
     const keys = await loadSigningKeys({ path });
     expect(await signJws({ keys, type: 't' }, 'text')).toBe(await signJws({ keys, type: 't' }, 'text'));
   });
 
-  it('publishes no private member', async () => {
+  it('omits private key members from the public key set', async () => {
     const keys = await loadSigningKeys({ path });
     expect(JSON.stringify(publicJwks(keys))).not.toContain('"d"');
     expect(JSON.stringify(parsePublicJwks(await readFile(path, 'utf8'), path))).not.toContain('"d"');
   });
 
-  it('says what is wrong with a JWS', async () => {
+  it('returns a distinct error code for each kind of invalid JWS', async () => {
     const keys = await loadSigningKeys({ path });
     const other = await loadSigningKeys({ path: join(folder, 'other.json') });
     const jws = await signJws({ keys, type: 't' }, 'text');

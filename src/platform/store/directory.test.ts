@@ -38,7 +38,7 @@ describe('directory store', () => {
     expect(await readdir(join(folder, 'outside'))).toEqual(['secret']);
   });
 
-  it('leaves nothing visible of a write that is killed, and cleans it up later', async () => {
+  it("hides a killed write's partial file, and removes it after a day", async () => {
     const script = `
       import { openDirectoryStore } from ${JSON.stringify(new URL('./directory.ts', import.meta.url).href)};
       const store = await openDirectoryStore(${JSON.stringify(join(folder, 'root'))});
@@ -57,7 +57,7 @@ describe('directory store', () => {
     expect(await readdir(temporary)).toHaveLength(0);
   });
 
-  it('says that the disk is full, and leaves no part of the object', async () => {
+  it('reports a full disk and leaves no partial object', async () => {
     // Uses a really full tmpfs if the kernel allows mounting one, otherwise a file size limit.
     const script = `
       import { openDirectoryStore } from ${JSON.stringify(new URL('./directory.ts', import.meta.url).href)};
@@ -88,7 +88,7 @@ describe('directory store', () => {
     expect(told.message).toMatch(/no space left .* for "large"; nothing was stored/);
   });
 
-  it('says why an object cannot also be a folder', async () => {
+  it('rejects a key that would be both an object and a folder', async () => {
     await store.put('a/b', 'x');
     await expect(store.put('a/b/c', 'x')).rejects.toThrow('cannot hold both');
     await expect(store.put('a', 'x')).rejects.toThrow('cannot hold both');

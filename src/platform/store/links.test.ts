@@ -8,7 +8,7 @@ const signer = linkSigner({ ...at('2026-11-22T12:00:00Z'), baseUrl: 'https://des
 const pathOf = (url: string): string => url.slice('https://desk.example'.length);
 
 describe('signed links', () => {
-  it('open the object that they name until they expire', async () => {
+  it('accepts a signed link until it expires', async () => {
     const link = pathOf(await signer('relatórios/a b.csv', { expiresInSeconds: 60, filename: 'ordens.csv' }));
     expect(verifySignedPath(at('2026-11-22T12:00:59Z'), link)).toEqual({
       key: 'relatórios/a b.csv',
@@ -17,7 +17,7 @@ describe('signed links', () => {
     expect(verifySignedPath(at('2026-11-22T12:01:00Z'), link)).toBe('expired');
   });
 
-  it('are refused when any part was changed', async () => {
+  it('rejects a signed link if any part was changed', async () => {
     const link = pathOf(await signer('a/b', { expiresInSeconds: 60 }));
     const now = at('2026-11-22T12:00:00Z');
     const changed = [
@@ -34,7 +34,7 @@ describe('signed links', () => {
     expect(verifySignedPath(other, link)).toBe('invalid');
   });
 
-  it('refuse a life of nothing or of more than a week', async () => {
+  it('rejects a link lifetime of zero or more than a week', async () => {
     await expect(signer('a', { expiresInSeconds: 0 })).rejects.toThrow(RangeError);
     await expect(signer('a', { expiresInSeconds: 8 * 24 * 3600 })).rejects.toThrow(RangeError);
   });
@@ -44,7 +44,7 @@ describe('signed links', () => {
     .array(fc.oneof(fc.nat(0x7f), fc.nat(0xd7ff), fc.integer({ min: 0xe000, max: 0x10ffff })))
     .map((points) => String.fromCodePoint(...points));
 
-  it('give a header value that no file name can break out of', () => {
+  it('escapes any file name safely in Content-Disposition', () => {
     fc.assert(
       fc.property(anyText, (name) => {
         const value = contentDisposition(name);

@@ -54,7 +54,7 @@ it('opens files and folders below the root', () => {
   expect(() => read('gone/', 'x.json')).toThrow('ENOENT');
 });
 
-it('follows no link, whichever part of the path it is', () => {
+it('follows no symbolic link in any part of the path', () => {
   symlinkSync(join(place, 'outside/b/x.json'), join(root, 'a/link.json'));
   symlinkSync(join(place, 'outside'), join(root, 'linked'));
   symlinkSync('b', join(root, 'a/within'));
@@ -70,12 +70,12 @@ it('follows no link, whichever part of the path it is', () => {
   expect(() => files.inFolder('linked/b/', (path) => readdirSync(path))).toThrow(refused);
 });
 
-it('does not wait for a pipe in a place of a file', () => {
+it('does not block on a named pipe', () => {
   execFileSync('mkfifo', [join(root, 'a/pipe.json')]);
   expect(read('a/', 'pipe.json')).toBe('');
 });
 
-it('keeps few folders open', () => {
+it('bounds the number of open folder descriptors', () => {
   const before = readdirSync('/proc/self/fd').length;
   for (let n = 0; n < 300; n++) {
     mkdirSync(join(root, `many/${n}`), { recursive: true });
@@ -85,7 +85,7 @@ it('keeps few folders open', () => {
   expect(readdirSync('/proc/self/fd').length - before).toBeLessThan(50);
 });
 
-it('gives nothing from outside while a folder on the way is swapped for a link, again and again', async () => {
+it('never reads outside the root while a parent folder is repeatedly swapped for a link', async () => {
   // A thread swaps the folder and a link as fast as it can, to provoke a check-then-open race.
   const swap = new Worker(
     `const { renameSync, symlinkSync, unlinkSync } = require('node:fs');

@@ -64,7 +64,7 @@ const readAll = async (
   return { contents, failures };
 };
 
-it('reads many, signed, with names of every kind, and several calls at once', async () => {
+it('reads many objects with unusual names, in concurrent calls with signed requests', async () => {
   const server = await standIn();
   const names = Array.from({ length: 300 }, (_, n) => `hour=${n % 24}/orders+0+${n}.json`);
   names.push('área de crédito/1 2.json', "a+b=c&d'(e)!*~,;@$%25#?.txt", 'empty.json', 'large.json');
@@ -84,7 +84,7 @@ it('reads many, signed, with names of every kind, and several calls at once', as
   expect(read.flatMap(({ failures }) => [...failures])).toEqual([]);
 });
 
-it('retries throttling, server errors, resets and answers that end early, and gives up with the reason', async () => {
+it('retries throttling, server errors, resets and truncated responses, then reports the cause', async () => {
   let count = 0;
   const body = 'x'.repeat(5_000);
   const endpoint = await serve((request, response) => {
@@ -118,7 +118,7 @@ it('retries throttling, server errors, resets and answers that end early, and gi
   );
 }, 60_000);
 
-it('notices what is not the object that was listed', async () => {
+it('reports objects that changed since the listing, are missing or are denied', async () => {
   const etag = '"0123456789abcdef0123456789abcdef"';
   const asked: (string | undefined)[] = [];
   const endpoint = await serve((request, response) => {
@@ -154,7 +154,7 @@ it('notices what is not the object that was listed', async () => {
   expect(failures.get('denied')).toContain('refused to read "denied": 403 AccessDenied no');
 });
 
-it('fetches no more of a large object than is asked for', async () => {
+it('fetches only maxBytes of a larger object', async () => {
   const server = await standIn();
   server.objects.set('lastro-test/in/huge', Buffer.alloc(3_000_000, 'h'));
   const { contents } = await readAll(openBulk(server.endpoint), [{ key: 'huge', size: 3_000_000 }], {
@@ -163,7 +163,7 @@ it('fetches no more of a large object than is asked for', async () => {
   expect(contents.get('huge')).toBe('h'.repeat(1_001));
 });
 
-it('rejects with what the receiver throws, and goes on with other calls', async () => {
+it('rejects with the error that onContent throws, without affecting other calls', async () => {
   const endpoint = await serve((_, response) => response.end('{}'));
   const bulk = openBulk(endpoint, 4);
   const objects = Array.from({ length: 50 }, (_, n) => ({ key: `k${n}`, size: 2 }));
@@ -179,7 +179,7 @@ it('rejects with what the receiver throws, and goes on with other calls', async 
   expect((await other).contents.size).toBe(50);
 });
 
-it('breaks off what is under way when it is closed', async () => {
+it('aborts reads in progress on close', async () => {
   let asked = 0;
   const endpoint = await serve(() => void asked++);
   const bulk = openBulk(endpoint, 4);
@@ -194,7 +194,7 @@ it('breaks off what is under way when it is closed', async () => {
   expect(asked).toBe(4);
 });
 
-it('signs each request with the credentials of its moment', async () => {
+it('signs each request with the current credentials', async () => {
   const server = await standIn();
   server.objects.set('lastro-test/in/a', Buffer.from('{}'));
   let secretAccessKey = 'expired';

@@ -11,7 +11,7 @@ const page = (inner: string): string =>
 const entry = (key: string): string =>
   `<Contents><Key>${key}</Key><LastModified>2026-11-21T00:00:00.000Z</LastModified><ETag>&quot;0123&quot;</ETag><Size>7</Size><Owner><ID>x</ID></Owner></Contents>`;
 
-it('reads objects, folders and where it goes on', () => {
+it('parses objects, folders and the continuation token', () => {
   const xml = page(
     `<Name>b</Name><Prefix>a/</Prefix><IsTruncated>true</IsTruncated><NextContinuationToken>1&amp;2=</NextContinuationToken>${entry('a/&lt;&#39;&#x1F600;&quot;&amp;amp;.json')}<CommonPrefixes><Prefix>a/b&amp;c/</Prefix></CommonPrefixes>`,
   );
@@ -24,7 +24,7 @@ it('reads objects, folders and where it goes on', () => {
   expect(parseListPage(page('<IsTruncated>false</IsTruncated>'))).toEqual({ objects: [], folders: [] });
 });
 
-it('believes no half of a listing, and nothing else', () => {
+it('rejects a truncated or malformed listing', () => {
   const xml = page(entry('a'));
   for (const end of [100, 150, 250, xml.length - 1]) {
     expect(() => parseListPage(xml.slice(0, end)), String(end)).toThrow(TruncatedError);
@@ -34,13 +34,13 @@ it('believes no half of a listing, and nothing else', () => {
   expect(() => parseListPage(page('<Contents><Key>a</Key></Contents>'))).toThrow('an entry without Size');
 });
 
-it('looks at a hostile listing a few times only', () => {
+it('parses a hostile listing in linear time', () => {
   for (const part of ['<Contents>', '<CommonPrefixes>', '&', '<Key>', '<ListBucketResult']) {
     expect(parseListPage(page(part.repeat(2_000_000 / part.length))).objects).toEqual([]);
   }
 }, 20_000);
 
-it('asks again for a page that is refused, broken off or cut short', async () => {
+it('retries a page that is throttled, reset or truncated', async () => {
   let count = 0;
   const whole = page(`<IsTruncated>false</IsTruncated>${entry('k1')}${entry('k2')}`);
   const server = createServer((request, response) => {

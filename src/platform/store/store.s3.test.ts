@@ -49,7 +49,7 @@ const textOf = async (store: Store, key: string): Promise<string> =>
 kinds.forEach(describeStore);
 
 describe('S3 under faults', () => {
-  it('retries throttling and broken connections, and gives up with the reason', async () => {
+  it('retries throttling and broken connections, then reports the cause', async () => {
     const server = await startPlainS3({
       fault: ({ key, method, count }) =>
         method !== 'GET'
@@ -71,7 +71,7 @@ describe('S3 under faults', () => {
     await server.close();
   });
 
-  it('knows its own conditional put again when the answer was lost', async () => {
+  it('recognises its own conditional put after the response was lost', async () => {
     let puts = 0;
     const server = await startPlainS3({
       fault: ({ method }) => (method === 'PUT' && puts++ === 0 ? 'lost' : undefined),
@@ -84,7 +84,7 @@ describe('S3 under faults', () => {
     await server.close();
   });
 
-  it('signs links that open without credentials until they expire, and no other object', async () => {
+  it('signs links that work without credentials until they expire, and cannot be altered', async () => {
     const server = await startPlainS3();
     let now = new Date();
     const { store, signedUrl, close } = await openStore('s3://lastro-test/p', {

@@ -111,7 +111,7 @@ const read = async (bytes: Uint8Array): Promise<(readonly Value[] | string)[]> =
     .map(({ values, problem }) => problem?.message ?? values);
 };
 
-it('reads any table in any convention back, or rejects it as ambiguous', async () => {
+it('reads back a generated table in any convention, or rejects it as ambiguous', async () => {
   let ambiguous = 0;
   await fc.assert(
     fc.asyncProperty(tables, conventions, async ({ columns, rows }, convention) => {
@@ -127,7 +127,7 @@ it('reads any table in any convention back, or rejects it as ambiguous', async (
   expect(ambiguous).toBeLessThan(runs.numRuns / 10);
 });
 
-it('reads any workbook back', async () => {
+it('reads back the values of a generated workbook', async () => {
   const cell = (value: Value, kind: Kind | undefined): WorkbookCell => {
     if (value === null || kind === 'text') return value;
     if (kind === 'date') return { value: Date.parse(value) / 86_400_000 + 25_569, format: 'dd/mm/yyyy' };

@@ -56,11 +56,11 @@ describe('text files', () => {
     ['%PDF-1.7', /found a PDF document/],
     [`${'a,'.repeat(2_500)}a\n`, /more than the limit of 2000 columns/],
     [`a\n${'x'.repeat(5_000_000)}`, /line 2: the row is longer than the limit/],
-  ])('rejects case %#', async (text, message) => {
+  ])('rejects malformed or oversized text (case %#)', async (text, message) => {
     await expect(readTable(pasted(text))).rejects.toThrow(message);
   });
 
-  it('reports what it assumed, and takes overrides', async () => {
+  it('reports its assumptions about a file, and accepts overrides', async () => {
     const source = pasted(Buffer.from('Relatório\n\nnome;valor\nJoão;1\nTotal;1\n', 'latin1'));
     expect((await readTable(source)).assumptions).toEqual({
       format: 'csv',
@@ -82,19 +82,19 @@ describe('text files', () => {
 });
 
 describe('workbooks', () => {
-  it('reads the sheet that was open, or the one that is named', async () => {
+  it('reads the active sheet by default, or the named sheet', async () => {
     const source = fixture('planilha/segunda-aba.xlsx');
     expect((await readTable(source)).assumptions).toMatchObject({ sheet: 'Dezembro' });
     expect(await lines(source, { sheet: 'novembro' })).toHaveLength(3);
     await expect(readTable(source, { sheet: 'Janeiro' })).rejects.toThrow('"Novembro", "Dezembro"');
   });
 
-  it('leaves out hidden rows unless asked', async () => {
+  it('skips hidden rows unless hiddenRows is set', async () => {
     expect(await lines(fixture('planilha/filtrada.xlsx'))).toHaveLength(2);
     expect(await lines(fixture('planilha/filtrada.xlsx'), { hiddenRows: true })).toHaveLength(4);
   });
 
-  it('reads cells as their formats mean them, wherever the table starts', async () => {
+  it('interprets cells by their number formats, wherever the table starts', async () => {
     const bytes = await workbookOf([
       [],
       [null, 'dia', 'hora', 'quando', 'cep', 'soma', 'sim'],

@@ -15,8 +15,8 @@ const refusal = (text: string): Problem => {
   return expect.unreachable(`expected a refusal of ${text}`);
 };
 
-describe('a JSON body', () => {
-  it('is read as JSON.parse reads it, whatever it is', () => {
+describe('readJsonBody', () => {
+  it('parses any JSON value as JSON.parse does', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => {
         const text = JSON.stringify(value);
@@ -26,12 +26,12 @@ describe('a JSON body', () => {
     );
   });
 
-  it('may begin with a byte order mark, and may lie anywhere in its buffer', () => {
+  it('accepts a byte order mark, and a body that is a slice of a larger buffer', () => {
     expect(read('\uFEFF{"a":1}')).toEqual({ a: 1 });
     expect(readJsonBody(Buffer.from('xx{"é":1}xx').subarray(2, 10))).toEqual({ é: 1 });
   });
 
-  it('with a member twice is refused, with a pointer to each, however it is written', () => {
+  it('rejects duplicate members, even if escaped differently, with a pointer to each', () => {
     const { type, violations } = refusal(
       '{"amountCents":1,"a":[{"b":{"x/y":1,"x\\u002fy":2}}],"amountCents":2}',
     );
@@ -39,7 +39,7 @@ describe('a JSON body', () => {
     expect(violations?.map(({ pointer }) => pointer)).toEqual(['/a/0/b/x~1y', '/amountCents']);
   });
 
-  it('with a member twice is refused wherever that stands', () => {
+  it('rejects a duplicate member at any depth', () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(fc.string({ maxLength: 5 }), fc.nat(3)), { maxLength: 6 }),
@@ -60,7 +60,7 @@ describe('a JSON body', () => {
     );
   });
 
-  it('with a number that a double would change is refused', () => {
+  it('rejects a number that would lose precision as a double', () => {
     expect(refusal('{"amountCents":12500000.00000000001}').violations).toEqual([
       { pointer: '/amountCents', message: expect.stringContaining('would be read as 12500000') },
     ]);
@@ -68,7 +68,7 @@ describe('a JSON body', () => {
   });
 
   it.each(['12345678901234567890', '-9007199254740993', '1e400', '9007199254740993.5'])(
-    'with the number %s, which would be kept as another, is refused',
+    'rejects the number %s, which a double cannot preserve',
     (number) => {
       const { violations } = refusal(`{"metadata":{"contract":${number}}}`);
       expect(violations?.map(({ pointer }) => pointer)).toEqual(['/metadata/contract']);
@@ -76,12 +76,12 @@ describe('a JSON body', () => {
   );
 
   it.each(['9007199254740992', '1e300', '100000000000000000000', '-1.5E+20', '0.1'])(
-    'with the number %s, which stays itself, is read',
+    'accepts the number %s, which a double preserves',
     (number) => expect(read(number)).toBe(Number(number)),
   );
 
   it.each(['{"__proto__":{"admin":true}}', '{"a":[{"\\u005f_proto__":1}]}'])(
-    'with the name of a prototype is refused: %s',
+    'rejects a __proto__ member: %s',
     (text) => expect(refusal(text).violations?.[0]?.pointer).toMatch(/\/__proto__$/),
   );
 
@@ -94,15 +94,15 @@ describe('a JSON body', () => {
     ['nested too deep', Buffer.from('['.repeat(maxBodyDepth + 2) + ']'.repeat(maxBodyDepth + 2))],
     ['a million brackets', Buffer.alloc(1_000_000, '[')],
     ['a million objects', Buffer.from('{"a":'.repeat(200_000))],
-  ])('is refused where it is %s', (_, bytes) => {
+  ])('rejects a malformed body: %s', (_, bytes) => {
     expect(() => readJsonBody(bytes)).toThrow(expect.objectContaining({ type: 'malformed-body' }));
   });
 
-  it(`may be nested ${maxBodyDepth} levels deep in its outermost object`, () => {
+  it(`accepts ${maxBodyDepth} levels of nesting inside the outermost value`, () => {
     expect(read('['.repeat(maxBodyDepth + 1) + ']'.repeat(maxBodyDepth + 1))).toHaveLength(1);
   });
 
-  it('is never answered with much more than it says, however its members repeat', () => {
+  it('bounds the size of the error for a body with many duplicate members', () => {
     const long = 'n'.repeat(400_000);
     const { violations } = refusal(`{"${long}":{${'"a":1,'.repeat(90_000)}"a":1}}`);
     expect(violations).toHaveLength(100);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { openMetrics } from '../../metrics.ts';
 import { watchRefusedTokens } from './refused-tokens.ts';
 
-it('shows an address that sends many refused tokens, until a minute after it has stopped', async () => {
+it('reports an IP address with many rejected tokens until a minute after they stop', async () => {
   const metrics = openMetrics('test');
   let now = 600_000;
   const refused = watchRefusedTokens(metrics, () => now);

@@ -7,7 +7,7 @@ import { parseConfig } from '../../config.ts';
 import { readIdentity } from '../../identity/identity-file.ts';
 import { openIssuerClient } from './issuer.ts';
 
-it('is left alone for a moment after it did not answer: people who come back at once do not wait for each other', async () => {
+it('fails refreshes fast for a short time after the issuer did not respond', async () => {
   let asked = 0;
   const server = createServer((request) => {
     asked++;
@@ -69,7 +69,7 @@ it.each([
   ['an issuer that does not decode Basic credentials', {}],
   ['an issuer that offers only client_secret_post', { methods: ['client_secret_post'] }],
   ['Entra ID, which needs the scope', { preset: 'entra' }],
-])('refreshes at %s', async (_, vendor) => {
+])('refreshes tokens at %s', async (_, vendor) => {
   using client = await startVendor(vendor);
   expect(await client.refresh(held)).toMatchObject({ access: 'renewed' });
 });

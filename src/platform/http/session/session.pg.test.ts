@@ -27,8 +27,8 @@ const ask = async ({ go }: PlainBrowser, path: string, options: Parameters<Plain
   return { status, body: JSON.parse(text) as Record<string, unknown> };
 };
 
-describe('a person who signs in', () => {
-  it('comes back to the page, with a cookie that no script and no other site can use', async () => {
+describe('signing in', () => {
+  it('returns the user to the page with an HttpOnly, SameSite=Strict cookie', async () => {
     const ana = await signIn('ana.operadora');
     expect(ana.at).toBe('/portal/ordens?q=a');
     expect([...ana.cookies.keys()].filter((name) => name.startsWith('__Host-'))).toEqual([cookie]);
@@ -39,7 +39,7 @@ describe('a person who signs in', () => {
     expect(await ask(ana, '/v1/orders')).toMatchObject({ status: 200, body: { items: [] } });
   });
 
-  it('has nothing in the database by which another could be them', async () => {
+  it('stores neither the cookie value nor plain tokens in the database', async () => {
     const ana = await signIn('ana.operadora');
     const { rows } = await desk.db.query('SELECT * FROM sessoes_portal');
     const text = JSON.stringify(rows);
@@ -53,11 +53,11 @@ describe('a person who signs in', () => {
     '//evil.example/portal/',
     '/\\evil.example/portal/',
     '/v1/orders',
-  ])('is not sent to %s', async (returnTo) => {
+  ])('ignores the unsafe return address %s', async (returnTo) => {
     expect((await signIn('ana.operadora', returnTo)).at).toBe('/portal/');
   });
 
-  it('may do so in several tabs at once', async () => {
+  it('supports signing in from several tabs at once', async () => {
     const browser = openBrowser({ stopAt: `${desk.url}/portal/` });
     const tabs = await Promise.all(
       ['a', 'b'].map((page) => browser.go(`${desk.url}/session/start?returnTo=/portal/${page}`)),
@@ -68,7 +68,7 @@ describe('a person who signs in', () => {
     }
   });
 
-  it('is not signed in by an answer that this browser did not leave for', async () => {
+  it('rejects a callback for a sign-in that this browser did not start', async () => {
     const browser = openBrowser({ stopAt: `${desk.url}/portal/` });
     const { url } = await browser.go(`${desk.url}/session/callback?code=stolen&state=unknown`);
     expect(url).toBe(`${desk.url}/portal/?entrada=falhou`);
@@ -79,7 +79,7 @@ describe('a person who signs in', () => {
     expect(again.url).toBe(`${desk.url}/portal/?entrada=falhou`);
   });
 
-  it('who declines, or whose code is refused, is told so at the page where they were', async () => {
+  it('reports a declined or failed sign-in on the page where it started', async () => {
     const back = async (answer: (state: string) => string) => {
       const browser = openBrowser({ stopAt: desk.sandbox.issuer });
       const { url } = await browser.go(`${desk.url}/session/start?returnTo=/portal/ordens`);
@@ -101,7 +101,7 @@ describe('a person who signs in', () => {
   });
 });
 
-describe('a request with the cookie', () => {
+describe('requests with a session cookie', () => {
   const order = { json: { areaId: 'CRD01' } };
   let ana: PlainBrowser;
   beforeAll(async () => {
@@ -114,17 +114,17 @@ describe('a request with the cookie', () => {
     ['an old browser at another site', { origin: 'https://evil.example' }],
     ['an address that somebody typed', { 'sec-fetch-site': 'none' }],
     ['nobody knows where', {}],
-  ])('that changes something and comes from %s is refused', async (_, headers) => {
+  ])('rejects a state-changing request from %s', async (_, headers) => {
     expect((await ask(ana, '/v1/orders', { ...order, headers })).status).toBe(403);
     expect((await ask(ana, '/session/end', { json: {}, headers })).status).toBe(403);
   });
 
-  it('is taken from our own pages, also in a browser that only knows Origin', async () => {
+  it("accepts requests from the portal's pages, also from browsers that send only Origin", async () => {
     expect((await ask(ana, '/v1/orders', order)).status).toBe(422);
     expect((await ask(ana, '/v1/orders', { ...order, headers: { origin: desk.url } })).status).toBe(422);
   });
 
-  it('that no session has is a 401, and the page learns that nobody is signed in', async () => {
+  it('treats an unknown session cookie as signed out', async () => {
     const browser = openBrowser();
     browser.cookies.set(cookie, { name: cookie, value: 'made-up', path: '/', line: '' });
     expect((await ask(browser, '/v1/orders')).status).toBe(401);
@@ -133,7 +133,7 @@ describe('a request with the cookie', () => {
 });
 
 describe('signing out', () => {
-  it('ends this session, here and at the issuer, and no other', async () => {
+  it("ends only the current session, and returns the issuer's logout URL", async () => {
     const [one, other] = [await signIn('bruno.revisor'), await signIn('bruno.revisor')];
     const { body } = await ask(one, '/session/end', { json: {} });
     expect(body.location).toMatch(new RegExp(`^${desk.sandbox.issuer}/session/end\\?`));
@@ -141,7 +141,7 @@ describe('signing out', () => {
     expect((await ask(other, '/v1/orders')).status).toBe(200);
   });
 
-  it('everywhere ends every session of the person, whoever holds the cookie', async () => {
+  it('signing out everywhere ends all sessions of that user only', async () => {
     const [one, other, ana] = [
       await signIn('bruno.revisor'),
       await signIn('bruno.revisor'),
@@ -153,8 +153,8 @@ describe('signing out', () => {
   });
 });
 
-describe('old tokens', () => {
-  it('are renewed once, however many requests come at the same time', async () => {
+describe('expiring tokens', () => {
+  it('refreshes the tokens once for concurrent requests', async () => {
     const clara = await signIn('clara.supervisora');
     const realNow = Date.now;
     const { rows: before } = await desk.db.query('SELECT sessao_id, tokens_cifrados FROM sessoes_portal');
@@ -182,24 +182,27 @@ describe('old tokens', () => {
     ],
     // This case must be last, since no tokens are refreshed for a few seconds after it.
     ['does not answer', () => Promise.reject(new TypeError('fetch failed')), 503, 200],
-  ])('of an issuer that %s', async (_, answer, meanwhile, afterwards) => {
-    const clara = await signIn('clara.supervisora');
-    const { fetch: realFetch } = globalThis;
-    const realNow = Date.now;
-    globalThis.fetch = (input, init) =>
-      String(input).startsWith(desk.sandbox.issuer) ? answer() : realFetch(input, init);
-    Date.now = () => realNow() + 8 * 3_600_000 - 20_000;
-    try {
-      expect((await ask(clara, '/v1/areas')).status).toBe(meanwhile);
-    } finally {
-      Object.assign(globalThis, { fetch: realFetch });
-      Date.now = realNow;
-    }
-    expect((await ask(clara, '/v1/areas')).status).toBe(afterwards);
-  });
+  ])(
+    'keeps or ends the session correctly on a refresh if the issuer %s',
+    async (_, answer, meanwhile, afterwards) => {
+      const clara = await signIn('clara.supervisora');
+      const { fetch: realFetch } = globalThis;
+      const realNow = Date.now;
+      globalThis.fetch = (input, init) =>
+        String(input).startsWith(desk.sandbox.issuer) ? answer() : realFetch(input, init);
+      Date.now = () => realNow() + 8 * 3_600_000 - 20_000;
+      try {
+        expect((await ask(clara, '/v1/areas')).status).toBe(meanwhile);
+      } finally {
+        Object.assign(globalThis, { fetch: realFetch });
+        Date.now = realNow;
+      }
+      expect((await ask(clara, '/v1/areas')).status).toBe(afterwards);
+    },
+  );
 });
 
-it('counts the requests of each person, not those of the portal', async () => {
+it('applies the rate limit per user, not to the portal as a whole', async () => {
   const [davi, ana] = [await signIn('davi.cliente'), await signIn('ana.operadora')];
   const answers = await Promise.all(Array.from({ length: 45 }, () => ask(davi, '/v1/reports')));
   expect(answers.filter(({ status }) => status === 429).length).toBeGreaterThan(0);

@@ -78,8 +78,8 @@ const schemaOf = async (pool: pg.Pool): Promise<string[]> =>
     )
   ).flat();
 
-describe('a database of 0.1.0', () => {
-  it('gets the schema of a new database', async () => {
+describe('upgrading a 0.1.0 database', () => {
+  it('produces the same schema as a new database', async () => {
     const pool = await oldDatabase();
     expect(await upgrade(pool)).toContain('upgrade from 0.1.0');
     expect(await schemaOf(pool)).toEqual(await schemaOf(await newDatabase()));
@@ -87,7 +87,7 @@ describe('a database of 0.1.0', () => {
     expect(await upgrade(pool)).toEqual([]);
   });
 
-  it('is unchanged after a failure at any step, and upgraded once by two processes', async () => {
+  it('leaves the database unchanged after a failure at any step, and upgrades once under concurrency', async () => {
     const pool = await oldDatabase();
     const before = await schemaOf(pool);
     for (const step of ['converting tables', 'applying', 'converting orders', 'committing']) {
@@ -101,7 +101,7 @@ describe('a database of 0.1.0', () => {
     expect(both.filter((steps) => steps.length > 0)).toHaveLength(1);
   });
 
-  it('on DATABASE_URL is upgraded only on request, with 0.1.0 stopped, and without dropping views of others', async () => {
+  it("upgrades an external database only on request, with 0.1.0 stopped, and without dropping others' views", async () => {
     const pool = await oldDatabase();
     await expect(upgrade(pool, { requested: false })).rejects.toThrow('lastro schema upgrade');
     expect(await schemaFinding(config, pool)).toMatchObject({
@@ -119,7 +119,7 @@ describe('a database of 0.1.0', () => {
     await expect(upgrade(pool)).rejects.toThrow('view painel depends on table archive_runs');
   });
 
-  it('keeps the meaning of its rights, retention, runs and reports', async () => {
+  it('preserves the meaning of withdrawals, retention, runs and reports', async () => {
     const pool = await oldDatabase();
     await pool.query(`
       INSERT INTO direitos_retirados VALUES ('wdr_1', 'app', NULL, 'client', '52998224725', 'Pedido', 'ana', now());
@@ -161,7 +161,7 @@ describe('a database of 0.1.0', () => {
     expect(await rowsOf(pool, 'SELECT name, token::int FROM leases')).toEqual([['report/rpt_2', 3]]);
   });
 
-  it('keeps its queued jobs, dead jobs and schedules, in the new format', async () => {
+  it('converts queued jobs, dead jobs and schedules to the new format', async () => {
     const pool = await oldDatabase();
     const queues = ['consolidate', 'archive', 'pipeline_gold', 'pipeline_run'].map((name) => ({
       ...allQueues[0],
