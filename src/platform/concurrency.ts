@@ -6,9 +6,9 @@ export type SerialQueue = <T>(work: () => Promise<T>) => Promise<T>;
 export const openSerialQueue = (): SerialQueue => {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {
-    const turn = last.then(work);
-    last = turn.catch(() => {});
-    return turn;
+    const result = last.then(work);
+    last = result.catch(() => {});
+    return result;
   };
 };
 

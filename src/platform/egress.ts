@@ -48,8 +48,8 @@ const openTunnel = (proxy: URL, path: string, timeout: number): Promise<Socket> 
   new Promise((resolve, reject) => {
     const user = decodeURIComponent(`${proxy.username}:${proxy.password}`);
     const authorization = { 'proxy-authorization': `Basic ${Buffer.from(user).toString('base64')}` };
-    const ask = proxy.protocol === 'https:' ? httpsRequest : httpRequest;
-    ask(proxy, {
+    const sendRequest = proxy.protocol === 'https:' ? httpsRequest : httpRequest;
+    sendRequest(proxy, {
       method: 'CONNECT',
       path,
       agent: false,

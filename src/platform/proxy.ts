@@ -5,12 +5,12 @@ import { Agent } from 'node:https';
 // Clients that open their own connections get it from here; undici clients use `egress.ts`.
 
 /** Hosts that always bypass the proxy: loopback and the AWS credential endpoints. */
-const nearby = ['localhost', '127.0.0.1', '::1', '169.254.169.254', '169.254.170.2', '169.254.170.23'];
+const directHosts = ['localhost', '127.0.0.1', '::1', '169.254.169.254', '169.254.170.2', '169.254.170.23'];
 
 const proxyEnv = ({ env } = process) => ({
   http_proxy: env.http_proxy || env.HTTP_PROXY,
   https_proxy: env.https_proxy || env.HTTPS_PROXY,
-  no_proxy: [...nearby, env.no_proxy || env.NO_PROXY || ''].join(','),
+  no_proxy: [...directHosts, env.no_proxy || env.NO_PROXY || ''].join(','),
 });
 
 /** Makes `fetch` and Node's own requests use the proxy, if one is set. Call it before the first request. */

@@ -24,11 +24,11 @@ export const isNetwork = (text: string): boolean => {
   const [address = '', bits, ...more] = text.split('/');
   const version = isIP(address);
   if (version === 0) return ['loopback', 'linklocal', 'uniquelocal'].includes(text);
-  const most = version === 4 ? 32 : 128;
-  return more.length === 0 && (bits === undefined || (/^\d{1,3}$/.test(bits) && Number(bits) <= most));
+  const max = version === 4 ? 32 : 128;
+  return more.length === 0 && (bits === undefined || (/^\d{1,3}$/.test(bits) && Number(bits) <= max));
 };
 
-export const count = (least: number, most: number) => z.coerce.number().int().min(least).max(most);
+export const count = (min: number, max: number) => z.coerce.number().int().min(min).max(max);
 export const byteSize = z.string().regex(/^\d+(MB|GB)$/, 'expected a size such as 800MB');
 
 /** Parses a price list such as `name=0.20,other=1`. */

@@ -3,11 +3,11 @@ import { mayHaveThousands, thousandsAdvice } from '../../shared/written/number.t
 
 /** Returns a parser for an integer option from `min` to `max`. */
 export const integerOption =
-  (least = 1, most = Number.MAX_SAFE_INTEGER) =>
+  (min = 1, max = Number.MAX_SAFE_INTEGER) =>
   (text: string): number => {
     const number = Number(text);
-    if (/^\d+$/.test(text) && number >= least && number <= most) return number;
-    const range = most === Number.MAX_SAFE_INTEGER ? `of at least ${least}` : `from ${least} to ${most}`;
+    if (/^\d+$/.test(text) && number >= min && number <= max) return number;
+    const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
     throw new InvalidArgumentError(`expected an integer ${range}.`);
   };
 

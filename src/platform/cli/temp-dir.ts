@@ -8,12 +8,12 @@ import { codeOf } from '../../shared/errors.ts';
 // A process removes its temporary files on exit, but cannot if it is killed. Each process therefore uses a
 // folder whose name identifies it, and later processes remove the folders of dead ones.
 
-const beatEveryMs = 10 * 60_000;
+const heartbeatIntervalMs = 10 * 60_000;
 
 /**
  * A process on another machine cannot be inspected, so its folder is kept until its heartbeat is this old.
  */
-const silentForMs = 24 * 3_600_000;
+const staleAfterMs = 24 * 3_600_000;
 
 type ProcessIdentity = { pid: number; started: string; machine: string };
 
@@ -129,7 +129,7 @@ const makeFolder = async (home: string): Promise<string> => {
   setInterval(() => {
     const now = new Date();
     utimes(folder, now, now).catch(() => {});
-  }, beatEveryMs).unref();
+  }, heartbeatIntervalMs).unref();
   await removeDeadWorkFolders(home);
   return folder;
 };
@@ -144,7 +144,7 @@ export const removeDeadWorkFolders = async (home: string): Promise<string[]> => 
     const identity = identityOf(name);
     if (!identity) continue;
     const path = join(parent, name);
-    const dead = identity.machine === machine ? hasEnded(identity) : await isSilent(path);
+    const dead = identity.machine === machine ? hasEnded(identity) : await isStale(path);
     if (!dead) continue;
     // Two processes may remove the same folder at once, so missing files are not an error.
     await rm(path, { recursive: true, force: true, maxRetries: 2 });
@@ -153,7 +153,7 @@ export const removeDeadWorkFolders = async (home: string): Promise<string[]> => 
   return removed;
 };
 
-const isSilent = async (path: string): Promise<boolean> => {
+const isStale = async (path: string): Promise<boolean> => {
   const found = await stat(path).catch(() => undefined);
-  return found !== undefined && Date.now() - found.mtimeMs > silentForMs;
+  return found !== undefined && Date.now() - found.mtimeMs > staleAfterMs;
 };

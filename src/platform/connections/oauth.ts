@@ -75,9 +75,9 @@ const requestToken = async (
       {
         [oauth.allowInsecureRequests]: tokenUrl.startsWith('http:'),
         [oauth.customFetch]: async (url, { headers, body }) => {
-          const answer = await post({ url, headers, body: String(body) });
-          const given = objectIn(answer.body);
-          if (answer.status !== 200 || !given.access_token) throw refusal(answer.status, given);
+          const reply = await post({ url, headers, body: String(body) });
+          const given = objectIn(reply.body);
+          if (reply.status !== 200 || !given.access_token) throw refusal(reply.status, given);
           // Gateways omit `token_type` or invent one (`BearerToken`); only these two members matter here.
           const lifetime = Number(given.expires_in) > 0 ? Number(given.expires_in) : undefined;
           return Response.json({
@@ -101,14 +101,14 @@ export const openTokenSource = (
   post: PostForm,
   now: () => number = () => performance.now(),
 ): TokenSource => {
-  let held: { token: string; renewAt: number; expiresAt: number } | undefined;
+  let cached: { token: string; renewAt: number; expiresAt: number } | undefined;
   let pending: Promise<string> | undefined;
   let forcedAt = Number.NEGATIVE_INFINITY;
   const fetchToken = async (): Promise<string> => {
     const requestedAt = now();
     const { access_token: token, expires_in: seconds = 60 } = await requestToken(settings, post);
     const expiresAt = requestedAt + seconds * 1_000;
-    held = { token, expiresAt, renewAt: expiresAt - Math.min(marginMs, seconds * 200) };
+    cached = { token, expiresAt, renewAt: expiresAt - Math.min(marginMs, seconds * 200) };
     return token;
   };
   const renew = (): Promise<string> => {
@@ -118,17 +118,17 @@ export const openTokenSource = (
     return pending;
   };
   return async (refused) => {
-    if (held && held.token === refused && now() - forcedAt >= forcedRenewalPauseMs) {
+    if (cached && cached.token === refused && now() - forcedAt >= forcedRenewalPauseMs) {
       forcedAt = now();
-      held = undefined;
+      cached = undefined;
     }
-    if (!held || now() >= held.expiresAt) return renew();
-    if (now() >= held.renewAt) {
+    if (!cached || now() >= cached.expiresAt) return renew();
+    if (now() >= cached.renewAt) {
       // Renew in the background, at most once a second. The current token stays usable even if the endpoint
       // is down.
-      held.renewAt = now() + 1_000;
+      cached.renewAt = now() + 1_000;
       renew().catch(() => {});
     }
-    return held.token;
+    return cached.token;
   };
 };

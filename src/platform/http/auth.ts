@@ -120,18 +120,18 @@ const maxVerified = 1_000;
  * a tenth of the API's time. No entry is used after the token expires.
  */
 const verifiedTokens = () => {
-  const kept = new Map<string, { principal: Principal; until: number; expires: number }>();
+  const cache = new Map<string, { principal: Principal; until: number; expires: number }>();
   return {
     find: (token: string): Principal | undefined => {
-      const found = kept.get(token);
+      const found = cache.get(token);
       return found && found.until > Date.now() ? found.principal : undefined;
     },
-    has: (token: string): boolean => (kept.get(token)?.expires ?? 0) > Date.now(),
+    has: (token: string): boolean => (cache.get(token)?.expires ?? 0) > Date.now(),
     keep: (token: string, principal: Principal, expires: number): Principal => {
-      const oldest = kept.size >= maxVerified ? kept.keys().next().value : undefined;
-      if (oldest !== undefined) kept.delete(oldest);
+      const oldest = cache.size >= maxVerified ? cache.keys().next().value : undefined;
+      if (oldest !== undefined) cache.delete(oldest);
       const until = Math.min(expires * 1_000, Date.now() + recheckMs);
-      kept.set(token, { principal, until, expires: expires * 1_000 });
+      cache.set(token, { principal, until, expires: expires * 1_000 });
       return principal;
     },
   };

@@ -161,9 +161,9 @@ describe('error responses', () => {
 
   it('lists only the first 100 violations', async () => {
     const violations = Array.from({ length: 1_000 }, (_, n) => ({ pointer: `/${n}`, message: 'wrong' }));
-    const { violations: told } = problemBody(
+    const { violations: listed } = problemBody(
       new Problem('validation-failed', 'See violations.', { violations }),
     );
-    expect(told).toEqual(violations.slice(0, 100));
+    expect(listed).toEqual(violations.slice(0, 100));
   });
 });

@@ -50,8 +50,8 @@ const noRequest = new Problem(
 /** Handles connection-level errors, such as invalid HTTP, which reach no route or hook. */
 export const refuseConnection = (error: Error & { code?: string }, socket: Socket): void => {
   // As in Node's default handler, write nothing if a response has already started.
-  const { _httpMessage: answer } = socket as Socket & { _httpMessage?: ServerResponse };
-  if (socket.writable && !answer?.headersSent) {
+  const { _httpMessage: response } = socket as Socket & { _httpMessage?: ServerResponse };
+  if (socket.writable && !response?.headersSent) {
     const problem = problemBody(connectionProblems[error.code ?? ''] ?? noRequest);
     const body = JSON.stringify(problem);
     socket.write(

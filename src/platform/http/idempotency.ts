@@ -69,24 +69,28 @@ export const storeResponsesSql = (
 
 export type ResponseToStore = IdempotencyKey & StoredResponse & { expiresAt: Date };
 
-export const storedResponseRow = (answer: ResponseToStore | null) =>
-  answer && {
-    cliente_id: answer.owner,
-    chave: answer.key,
-    hash_corpo: answer.bodyHash,
-    status_http: answer.status,
-    local_http: answer.location,
-    resposta: answer.body,
-    expira_em: answer.expiresAt,
+export const storedResponseRow = (response: ResponseToStore | null) =>
+  response && {
+    cliente_id: response.owner,
+    chave: response.key,
+    hash_corpo: response.bodyHash,
+    status_http: response.status,
+    local_http: response.location,
+    resposta: response.body,
+    expira_em: response.expiresAt,
   };
 
-export const responseToStore = (key: IdempotencyKey, answer: StoredResponse, now: Date): ResponseToStore => ({
+export const responseToStore = (
+  key: IdempotencyKey,
+  response: StoredResponse,
+  now: Date,
+): ResponseToStore => ({
   ...key,
-  ...answer,
+  ...response,
   expiresAt: new Date(now.getTime() + idempotencyHours * 3_600_000),
 });
 
-const keepAnswerSql = `
+const storeOneResponseSql = `
   WITH resposta AS (
     SELECT * FROM json_to_record($1) AS r (cliente_id text, chave text, hash_corpo text, status_http int, local_http text,
       resposta text, expira_em timestamptz, em timestamptz)
@@ -98,11 +102,11 @@ const keepAnswerSql = `
 export const storeResponse = async (
   db: Db,
   key: IdempotencyKey,
-  answer: StoredResponse,
+  response: StoredResponse,
   now: Date,
 ): Promise<void> => {
-  const row = { ...storedResponseRow(responseToStore(key, answer, now)), em: now };
-  const { rowCount } = await db.query(keepAnswerSql, [JSON.stringify(row)]);
+  const row = { ...storedResponseRow(responseToStore(key, response, now)), em: now };
+  const { rowCount } = await db.query(storeOneResponseSql, [JSON.stringify(row)]);
   if (rowCount !== 1) throw requestInProgress();
 };
 
@@ -165,9 +169,9 @@ export const respondOnce = async (
 ): Promise<StoredResponse> => {
   if (!key) return work();
   if ((await claimIdempotencyKey(tx, key.owner, key.key, now)).state !== 'free') throw requestInProgress();
-  const answer = await work();
-  await storeResponse(tx, key, answer, now);
-  return answer;
+  const response = await work();
+  await storeResponse(tx, key, response, now);
+  return response;
 };
 
 /**

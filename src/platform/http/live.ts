@@ -37,7 +37,7 @@ export const writtenSinceSql = (xmin: string, snapshot: string): string =>
 
 const idOf = ({ epoch, snapshot }: DatabaseSnapshot): string => `${epoch}:${snapshot}`;
 
-const readMoment = async (db: Db): Promise<DatabaseSnapshot> => {
+const readSnapshot = async (db: Db): Promise<DatabaseSnapshot> => {
   const { rows } = await db.query<DatabaseSnapshot>(
     'SELECT max(epoca) AS epoch, pg_current_snapshot()::text AS snapshot FROM epocas',
   );
@@ -46,7 +46,7 @@ const readMoment = async (db: Db): Promise<DatabaseSnapshot> => {
 };
 
 /** Parses a `Last-Event-ID` into a snapshot. Returns null if it is invalid or from another epoch. */
-const momentOf = async (
+const snapshotOfEventId = async (
   db: Db,
   id: string,
   { epoch }: DatabaseSnapshot,
@@ -79,8 +79,8 @@ type Watch = {
 
 /** Yields the text of an event stream (HTML standard, 9.2) until `signal` aborts or the session ends. */
 async function* streamOf({ db, topics, principal, lastEventId, signal }: Watch): AsyncGenerator<string> {
-  const now = await readMoment(db);
-  const resumed = lastEventId === undefined ? now : await momentOf(db, lastEventId, now);
+  const now = await readSnapshot(db);
+  const resumed = lastEventId === undefined ? now : await snapshotOfEventId(db, lastEventId, now);
   // Browsers also remember an id sent without an event, so the stream can be resumed from here.
   yield `retry: 2000\nid: ${idOf(resumed ?? now)}\n\n`;
   if (!resumed) yield `${written({ event: 'reload', data: {} })}\n`;
@@ -95,7 +95,7 @@ async function* streamOf({ db, topics, principal, lastEventId, signal }: Watch):
       yield `id: ${idOf(since)}\n\n`;
     }
     // Take the snapshot before reading changes: a change in between is sent twice, but none is missed.
-    const next = await readMoment(db);
+    const next = await readSnapshot(db);
     const from = since;
     const found = await Promise.all(
       topics.map((topic) => {

@@ -103,7 +103,7 @@ const problemsOf = ({ method, isPublic, schema }: Described): ProblemType[] => [
   ...(schema.problems ?? []),
 ];
 
-const problemAnswers = (problems: readonly ProblemType[], common: Headers) => {
+const problemResponses = (problems: readonly ProblemType[], common: Headers) => {
   const byStatus = Map.groupBy(new Set(problems), (name) => problemTypes[name].status);
   return Object.fromEntries(
     [...byStatus].map(([status, names]) => {
@@ -148,7 +148,7 @@ const transform: typeof jsonSchemaTransform = (document) => {
         : {}),
       response: {
         ...Object.fromEntries(successes),
-        ...problemAnswers(problemsOf({ method, isPublic, schema: given }), common),
+        ...problemResponses(problemsOf({ method, isPublic, schema: given }), common),
       },
     },
   };

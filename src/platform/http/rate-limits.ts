@@ -99,13 +99,13 @@ export const openClientSerializer = (): ((request: FastifyRequest, reply: Fastif
     clients.set(client, line);
     line.waiting += 1;
     const before = line.last;
-    const answered = new Promise<void>((resolve) => {
+    const responded = new Promise<void>((resolve) => {
       // If the client has already disconnected, no `close` event will follow.
       if (raw.closed) resolve();
       raw.once('finish', resolve);
       raw.once('close', resolve);
     });
-    line.last = Promise.all([before, answered]).then(() => {
+    line.last = Promise.all([before, responded]).then(() => {
       line.waiting -= 1;
       if (line.waiting === 0) clients.delete(client);
     });

@@ -120,12 +120,12 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
     return body;
   });
   app.setValidatorCompiler(checkBySchema);
-  const takeTurn = openClientSerializer();
+  const waitInClientQueue = openClientSerializer();
   app.addHook('preValidation', async (request, reply) => {
     const { body, routeOptions } = request;
     const isUnread = Buffer.isBuffer(body) && unread.has(body);
     if (routeOptions.config.serialPerClient || (isUnread && body.length > ordinaryBody))
-      await takeTurn(request, reply);
+      await waitInClientQueue(request, reply);
     if (isUnread) request.body = await yieldAfter(() => readJsonBody(body));
   });
   // Responses are not validated: our own typed code builds them, so the check would not be worth its cost.

@@ -113,9 +113,9 @@ describe('access withdrawal', () => {
 describe('withdrawals during a database outage', () => {
   it('keeps enforcing known withdrawals, and picks up new ones when the database is back', async () => {
     const { id } = (await access('withdraw', 'area-CRD01', '--reason', 'Chave vazada')) as Withdrawal;
-    let away = false;
+    let isUnavailable = false;
     const query = (async (...args: Parameters<typeof desk.db.query>) => {
-      if (away) throw new Error('the database is away');
+      if (isUnavailable) throw new Error('the database is away');
       return desk.db.query(...args);
     }) as typeof desk.db.query;
     const authenticate: Authenticate = async (clientId = '') => ({
@@ -128,11 +128,11 @@ describe('withdrawals during a database outage', () => {
     const watched = await watchWithdrawals(authenticate, { db: { query }, log: desk.parts.log });
     const scopesOf = async (client: string) => (await watched.authenticate(client)).scopes.size;
     try {
-      away = true;
+      isUnavailable = true;
       await access('withdraw', 'area-CRD02', '--reason', 'Chave vazada');
       await sleep(1_500);
       expect([await scopesOf('area-CRD01'), await scopesOf('area-CRD02')]).toEqual([0, 1]);
-      away = false;
+      isUnavailable = false;
       await eventually('the new one', async () => ((await scopesOf('area-CRD02')) === 0 ? true : undefined));
     } finally {
       watched.close();

@@ -32,7 +32,7 @@ export type RunKind<Input extends object> = {
   /** The documentation page that messages refer to, such as `docs/consolidate.md`. */
   readonly docs: string;
   /** Overrides of `defaultRetry`. */
-  readonly retry?: Partial<typeof patience>;
+  readonly retry?: Partial<typeof defaultRetry>;
   /** If true, jobs for one subject run in order. Otherwise a job is skipped if another run is in progress. */
   readonly ordered?: boolean;
   /** If true, runs may reuse the process of an earlier run. For kinds whose runs are often small. */
@@ -53,7 +53,7 @@ export const commandOptions = (input: object): string[] =>
  * Retries are safe, since the next run resumes a failed one. Expiry can be long, since pg-boss sends
  * heartbeats while the worker is alive.
  */
-const patience = {
+const defaultRetry = {
   retryLimit: 2,
   retryDelaySeconds: 60,
   retryDelayMaxSeconds: 900,
@@ -68,7 +68,7 @@ export const runQueue = <Input extends object>({
   ordered = false,
 }: RunKind<Input>): Queue<RunJob<Input>> => ({
   name,
-  ...patience,
+  ...defaultRetry,
   ...retry,
   orderedByKey: ordered,
 });

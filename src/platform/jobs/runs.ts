@@ -197,7 +197,7 @@ export const failedEnd = (failure: unknown): RunEnd & { readonly error: string }
 };
 
 const beatEveryMs = 2_000;
-const keptLog = 20_000;
+const maxLogLength = 20_000;
 
 export type WatchedRun = {
   /** Aborts with a `RunCancelledError` when somebody cancels the run. */
@@ -218,26 +218,26 @@ export const watchRun = (db: Db, runId: string, outer?: AbortSignal): WatchedRun
   if (outer?.aborted) endWithOuter();
   let progress: Progress | null = null;
   let lines = '';
-  let asking: Promise<void> = Promise.resolve();
+  let pendingBeat: Promise<void> = Promise.resolve();
   const beat = async (): Promise<void> => {
-    const told = lines;
+    const unsent = lines;
     lines = '';
     try {
       const { rows } = await db.query<{ cancelled_by: string | null }>(
-        `UPDATE runs SET progress = coalesce($2, progress), log = right(log || $3, ${keptLog})
+        `UPDATE runs SET progress = coalesce($2, progress), log = right(log || $3, ${maxLogLength})
          WHERE run_id = $1 RETURNING cancelled_by`,
-        [runId, progress === null ? null : JSON.stringify(progress), told],
+        [runId, progress === null ? null : JSON.stringify(progress), unsent],
       );
       const by = rows[0]?.cancelled_by;
       if (by) ending.abort(new RunCancelledError(runId, by));
     } catch {
       // The database is unavailable, so keep the lines for the next heartbeat. The lease decides whether the
       // run may continue.
-      lines = told + lines;
+      lines = unsent + lines;
     }
   };
   const timer = setInterval(() => {
-    asking = asking.then(beat);
+    pendingBeat = pendingBeat.then(beat);
   }, beatEveryMs);
   return {
     signal: ending.signal,
@@ -245,12 +245,12 @@ export const watchRun = (db: Db, runId: string, outer?: AbortSignal): WatchedRun
       progress = now;
     },
     note: (line) => {
-      lines = `${lines}${maskText(line)}\n`.slice(-keptLog);
+      lines = `${lines}${maskText(line)}\n`.slice(-maxLogLength);
     },
     stop: async () => {
       clearInterval(timer);
       outer?.removeEventListener('abort', endWithOuter);
-      await asking;
+      await pendingBeat;
       if (lines !== '' || progress !== null) await beat();
     },
   };

@@ -273,15 +273,15 @@ describe('withLease', () => {
 
   it("aborts the work if the database is unreachable for the lease's TTL", async () => {
     const name = newName();
-    let away = false;
+    let isUnavailable = false;
     const pool = new Proxy(database.pool, {
       get: (target, key) =>
-        key === 'query' && away
+        key === 'query' && isUnavailable
           ? () => Promise.reject(new Error('connection refused'))
           : Reflect.get(target, key, target),
     });
     const reason = await withLease({ pool, name, holder: 'ana', ttlMs: 60 }, async ({ signal }) => {
-      away = true;
+      isUnavailable = true;
       await until(() => signal.aborted);
       return signal.reason as unknown;
     });

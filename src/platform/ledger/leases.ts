@@ -126,7 +126,7 @@ export const renewLease = async (
   ttlMs: number,
 ): Promise<'renewed' | 'busy' | 'lost'> => {
   // SKIP LOCKED: a heartbeat that waits for a lock would look like a dead database.
-  const answer = await db.query<{ mine: boolean; renewed: boolean }>(
+  const result = await db.query<{ mine: boolean; renewed: boolean }>(
     `WITH free AS (
        SELECT name FROM leases WHERE name = $1 AND token = $2 AND holder IS NOT NULL FOR NO KEY UPDATE SKIP LOCKED
      ), renewed AS (
@@ -137,7 +137,7 @@ export const renewLease = async (
             EXISTS (SELECT FROM renewed) AS renewed`,
     [name, String(token), ttlMs],
   );
-  const row = answer.rows[0];
+  const row = result.rows[0];
   if (row?.renewed) return 'renewed';
   return row?.mine ? 'busy' : 'lost';
 };
@@ -238,23 +238,23 @@ const keepRenewing = (
   ttlMs: number,
   lost: AbortController,
 ): { stop: () => void } => {
-  let lastAnswer = performance.now();
-  let asking = false;
+  let lastResponseAt = performance.now();
+  let isRenewing = false;
   const beat = async (): Promise<void> => {
-    if (performance.now() - lastAnswer > ttlMs) {
+    if (performance.now() - lastResponseAt > ttlMs) {
       lost.abort(new FenceLostError(fence, `no response from the database for ${ttlMs} ms`));
     }
-    if (asking) return;
-    asking = true;
-    const askedAt = performance.now();
+    if (isRenewing) return;
+    isRenewing = true;
+    const sentAt = performance.now();
     try {
-      const answer = await renewLease(pool, fence, ttlMs);
-      if (answer === 'lost') lost.abort(new FenceLostError(fence, 'the lease released or taken over'));
-      else lastAnswer = askedAt;
+      const result = await renewLease(pool, fence, ttlMs);
+      if (result === 'lost') lost.abort(new FenceLostError(fence, 'the lease released or taken over'));
+      else lastResponseAt = sentAt;
     } catch {
       // The next heartbeat retries. If the outage outlasts the TTL, the work is aborted.
     } finally {
-      asking = false;
+      isRenewing = false;
     }
   };
   const timer = setInterval(() => void beat(), Math.max(10, ttlMs / 3));

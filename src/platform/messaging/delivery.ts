@@ -60,14 +60,14 @@ export const deliver = async (
     await (channel === 'webhook' ? sendWebhook(target, message) : sendToQueue(target, message));
   } catch (error) {
     const final = error instanceof PermanentJobError || attempt >= deliveryQueue.retryLimit;
-    await note(db, messageId, channel, final ? 'morta' : 'pendente', clock(), error);
+    await recordAttempt(db, messageId, channel, final ? 'morta' : 'pendente', clock(), error);
     throw error;
   }
-  await note(db, messageId, channel, 'entregue', clock(), null);
+  await recordAttempt(db, messageId, channel, 'entregue', clock(), null);
   log.info({ orderKey: row.envelope_id, messageId, channel }, 'message delivered');
 };
 
-const note = async (
+const recordAttempt = async (
   db: Pool,
   messageId: string,
   channel: Channel,

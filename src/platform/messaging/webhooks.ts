@@ -89,7 +89,7 @@ const maxUnresponsive = 10_000;
  * A circuit breaker for unresponsive receivers. Each attempt at one takes the full timeout, so its backlog
  * would delay the area's other receivers. After each pause, one attempt probes whether it has recovered.
  */
-const openSilence = (clock: () => Date) => {
+const openCircuitBreaker = (clock: () => Date) => {
   const receivers = new Map<string, { attempts: number; until: number }>();
   return {
     /** Checks that an attempt is allowed. @throws Error while the receiver is paused */
@@ -134,7 +134,7 @@ export const openWebhooks = ({
 }): { send: SendWebhook; close: () => Promise<void> } => {
   const { allowPrivate, receivers = [] } = policy;
   const sharedSigner = new Webhook(secret);
-  const silence = openSilence(clock);
+  const breaker = openCircuitBreaker(clock);
   const http = openHttpClients(receivers, {
     isAllowed: allowPrivate ? undefined : (address) => isAllowedAddress(address, policy),
   });
@@ -145,7 +145,7 @@ export const openWebhooks = ({
       const address = new URL(url);
       const receiver = connectionFor(receivers, address);
       const signers = (receiver && signersOf(receiver)) ?? [sharedSigner];
-      silence.check(address.origin);
+      breaker.check(address.origin);
       const now = clock();
       const headers = {
         'content-type': 'application/json',
@@ -158,12 +158,12 @@ export const openWebhooks = ({
       const { status } = await http
         .send({ method: 'POST', url, headers, body, timeoutMs, maxBytes: 0 })
         .catch((error: unknown) => {
-          silence.silent(address.origin);
+          breaker.silent(address.origin);
           if (!(error instanceof ConnectionError && error.kind === 'timeout')) throw error;
           const seconds = (receiver?.timeoutMs ?? timeoutMs) / 1_000;
           throw new Error(`webhook ${id}: no response within ${seconds} s`);
         });
-      silence.answered(address.origin);
+      breaker.answered(address.origin);
       if (status === 410) throw new PermanentJobError(`webhook ${id}: the receiver answered 410 (gone)`);
       if (status < 200 || status > 299)
         throw new Error(`webhook ${id}: expected status 2xx, found ${status}`);

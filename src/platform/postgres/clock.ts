@@ -1,7 +1,7 @@
 import type { Db } from './pool.ts';
 
 /** Max round-trip time of a usable clock sample, whose error is up to half of it. */
-const longestMs = 1_000;
+const toleranceMs = 1_000;
 
 /**
  * A clock synchronised with the database, for irreversible steps: a machine with a wrong clock could
@@ -13,22 +13,22 @@ export const openDatabaseClock = async (db: Db): Promise<{ now: () => Date; clos
   let own = ownOffset();
   /** The database's time at the zero point of this process's monotonic clock, in milliseconds. */
   let start: number | undefined;
-  const ask = async (): Promise<void> => {
+  const sync = async (): Promise<void> => {
     own = ownOffset();
-    const asked = performance.now();
+    const sentAt = performance.now();
     const { rows } = await db.query<{ ms: number }>(
       'SELECT (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS ms',
     );
-    const answered = performance.now();
-    if (start === undefined || answered - asked < longestMs)
-      start = (rows[0]?.ms ?? Number.NaN) - (asked + answered) / 2;
+    const receivedAt = performance.now();
+    if (start === undefined || receivedAt - sentAt < toleranceMs)
+      start = (rows[0]?.ms ?? Number.NaN) - (sentAt + receivedAt) / 2;
   };
-  const askAgain = (): void => void ask().catch(() => {});
-  await ask();
-  const timer = setInterval(askAgain, 60_000).unref();
+  const resync = (): void => void sync().catch(() => {});
+  await sync();
+  const timer = setInterval(resync, 60_000).unref();
   return {
     now: () => {
-      if (Math.abs(ownOffset() - own) > longestMs) askAgain();
+      if (Math.abs(ownOffset() - own) > toleranceMs) resync();
       return new Date((start ?? Number.NaN) + performance.now());
     },
     close: () => clearInterval(timer),

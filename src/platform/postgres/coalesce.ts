@@ -57,7 +57,7 @@ const runBatch = async <Deps, Item, Answer>(
   work: Work<Deps, Item, Answer>,
   batch: readonly Waiting<Item, Answer>[],
 ): Promise<void> => {
-  const answerAll = async (part: readonly Waiting<Item, Answer>[]): Promise<void> => {
+  const runAndResolve = async (part: readonly Waiting<Item, Answer>[]): Promise<void> => {
     const answers = await work(
       deps,
       part.map(({ item }) => item),
@@ -67,11 +67,11 @@ const runBatch = async <Deps, Item, Answer>(
     for (const [index, answer] of answers.entries()) part[index]?.resolve(answer);
   };
   try {
-    await answerAll(batch);
+    await runAndResolve(batch);
   } catch (error) {
     if (batch.length === 1 || !isRefusal(error)) for (const { reject } of batch) reject(error);
     // Not awaited, so that an item waiting for a lock does not delay the next batch.
-    else for (const one of batch) answerAll([one]).catch(one.reject);
+    else for (const one of batch) runAndResolve([one]).catch(one.reject);
   }
 };
 

@@ -101,13 +101,13 @@ export const checkWritable = async (db: Pick<pg.Pool, 'query'>): Promise<void> =
 // Error codes that mean the database is unavailable (PostgreSQL, appendix A): classes 08 (connection), 53
 // (resources) and 57 (operator, timeout or shutdown); 25006 (read-only); 28 and 3D000 (during a password
 // rotation or restore); 55P03 (lock timeout).
-const awayCodes =
+const unavailableCodes =
   /^(08...|53...|57...|25006|28...|3D000|55P03|ECONNREFUSED|ECONNRESET|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN|ETIMEDOUT|EPIPE)$/;
 
 /** The driver's messages for lost or failed connections, which have no error code. */
-const awayWords =
+const unavailableMessages =
   /^(Connection terminated|Client (has encountered a connection error|was closed)|timeout exceeded when trying to connect|timeout expired)/;
 
 /** Whether an error means that the database is unavailable, as opposed to a fault in the request. */
 export const isDatabaseUnavailable = (error: unknown): boolean =>
-  error instanceof Error && (awayCodes.test(codeOf(error)) || awayWords.test(error.message));
+  error instanceof Error && (unavailableCodes.test(codeOf(error)) || unavailableMessages.test(error.message));

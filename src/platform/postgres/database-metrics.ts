@@ -5,7 +5,7 @@ import { addressOf, openPool } from './pool.ts';
 import { type GaugeDeps, queriedGauge } from './queried-gauge.ts';
 
 /** Timeout of the database liveness probe. */
-const longestMs = 3_000;
+const probeTimeoutMs = 3_000;
 
 /**
  * Sampling of the pool's wait queue. The minimum is reported, since a metrics scrape itself causes a brief
@@ -13,8 +13,8 @@ const longestMs = 3_000;
  */
 const waits = { everyMs: 1_000, samples: 5 };
 
-const answers = (pool: pg.Pool): Promise<boolean> => {
-  const late = sleep(longestMs, false, { ref: false });
+const isReachable = (pool: pg.Pool): Promise<boolean> => {
+  const late = sleep(probeTimeoutMs, false, { ref: false });
   return Promise.race([pool.query('SELECT 1').then(() => true), late]).catch(() => false);
 };
 
@@ -40,7 +40,7 @@ export const watchDatabase = (
     help: '1 if this process can reach the database, otherwise 0.',
     registers,
     async collect() {
-      this.set(Number(await answers(probe)));
+      this.set(Number(await isReachable(probe)));
     },
   });
   new Gauge({

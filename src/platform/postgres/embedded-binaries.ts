@@ -195,13 +195,13 @@ const probe = async (
  * start.
  */
 const giveTo = async (folder: string, { uid, gid }: Ids): Promise<void> => {
-  const witness = join(folder, 'PG_VERSION');
-  const now = await stat(witness).catch(() => undefined);
+  const versionFile = join(folder, 'PG_VERSION');
+  const now = await stat(versionFile).catch(() => undefined);
   if (now === undefined || now.uid === uid) return;
   for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name);
-    if (path !== witness) await lchown(path, uid, gid);
+    if (path !== versionFile) await lchown(path, uid, gid);
   }
   // PG_VERSION changes last, so that the next start repeats an interrupted change of owner.
-  await lchown(witness, uid, gid);
+  await lchown(versionFile, uid, gid);
 };

@@ -168,7 +168,7 @@ const acquireLease = async (
  * Transient errors while the server shuts down or starts up: `57P01`–`57P03`, and refused or reset
  * connections.
  */
-const passing = new Set(['57P01', '57P02', '57P03', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE']);
+const transientCodes = new Set(['57P01', '57P02', '57P03', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE']);
 
 const tryLease = async (connectionString: string): Promise<pg.Client | undefined> => {
   const client = new pg.Client({ connectionString, application_name: 'lastro lease', keepAlive: true });
@@ -181,7 +181,7 @@ const tryLease = async (connectionString: string): Promise<pg.Client | undefined
     await client.end().catch(() => {});
     const code = codeOf(error);
     const cut = error instanceof Error && error.message.startsWith('Connection terminated');
-    if (passing.has(code) || cut) return undefined;
+    if (transientCodes.has(code) || cut) return undefined;
     if (code === '28P01') {
       throw new ExpectedError(
         'the embedded PostgreSQL does not accept the password in LASTRO_HOME/postgres/password',

@@ -27,16 +27,16 @@ export const watchConnections = (
 ): ((client: pg.ClientBase) => void) => {
   const watched = new Map<Client, Silence>();
   let timer: NodeJS.Timeout | undefined;
-  let looking = false;
-  const look = async (): Promise<void> => {
+  let isPolling = false;
+  const poll = async (): Promise<void> => {
     const silent = silentAmong(watched, idleCheckMs);
-    if (looking || silent.length === 0) return;
-    looking = true;
+    if (isPolling || silent.length === 0) return;
+    isPolling = true;
     const active = await activeAmong(
       options,
       silent.map(({ processID }) => processID),
     );
-    looking = false;
+    isPolling = false;
     for (const client of silent) {
       const silence = watched.get(client);
       if (!silence || silence.bytes !== client.connection.stream.bytesRead) continue;
@@ -47,7 +47,7 @@ export const watchConnections = (
   return (base) => {
     const client = base as Client;
     watched.set(client, { bytes: 0, since: 0, lost: 0 });
-    timer ??= setInterval(() => void look(), 0.4 * idleCheckMs).unref();
+    timer ??= setInterval(() => void poll(), 0.4 * idleCheckMs).unref();
     client.once('end', () => {
       watched.delete(client);
       if (watched.size > 0) return;

@@ -27,7 +27,7 @@ export type AppliedMigration = Omit<Migration, 'sql'>;
 export const migrationsFolder = fileURLToPath(new URL('../../../migrations', import.meta.url));
 
 /** Statements that would break an older version. */
-const takesAway = /\b(DROP|RENAME|TRUNCATE|SET NOT NULL|ALTER COLUMN \w+ (SET DATA )?TYPE)\b/i;
+const breakingStatement = /\b(DROP|RENAME|TRUNCATE|SET NOT NULL|ALTER COLUMN \w+ (SET DATA )?TYPE)\b/i;
 
 const fileName = /^(\d{4})_[a-z0-9_]+\.sql$/;
 
@@ -51,7 +51,7 @@ export const readMigrations = async (folder: string = migrationsFolder): Promise
       );
     const sql = await readFile(join(folder, name), 'utf8');
     const compatible = /^-- compatible\b/.test(sql);
-    if (compatible && takesAway.test(sql))
+    if (compatible && breakingStatement.test(sql))
       throw new Error(`migration ${name} is marked compatible, but drops or renames something`);
     // Normalise line endings, so that a CRLF checkout has the same checksum.
     const checksum = hash('sha256', sql.replaceAll('\r\n', '\n'));

@@ -8,7 +8,7 @@ import type { Db } from './pool.ts';
 export type GaugeDeps = { readonly db: Db; readonly metrics: Metrics; readonly log: Log };
 
 /** Query timeout. A lost server can hang for long, and a scraper drops metrics that take too long. */
-const longestMs = 3_000;
+const queryTimeoutMs = 3_000;
 
 /**
  * Registers a gauge that runs a query on each scrape. Rows have a `value` and one column per label; without
@@ -28,7 +28,7 @@ export const queriedGauge = (
     registers: [metrics],
     async collect() {
       try {
-        const late = sleep(longestMs, undefined, { ref: false });
+        const late = sleep(queryTimeoutMs, undefined, { ref: false });
         const found = await Promise.race([db.query<{ value: number | null }>(sql, values), late]);
         if (!found) return;
         clear();

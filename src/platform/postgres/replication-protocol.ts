@@ -43,7 +43,7 @@ export const withReplication = async <T>(
  * Builds a standby status update: the positions written, flushed and applied, the time, and whether to
  * request an immediate reply. A `flushed` of 0 means received but not yet stored.
  */
-export const statusUpdate = (written: bigint, answer: boolean, flushed: bigint = written): Buffer => {
+export const statusUpdate = (written: bigint, requestReply: boolean, flushed: bigint = written): Buffer => {
   const message = Buffer.alloc(34);
   message.write('r', 0, 'latin1');
   for (const [at, lsn] of [
@@ -53,7 +53,7 @@ export const statusUpdate = (written: bigint, answer: boolean, flushed: bigint =
   ] as const)
     message.writeBigUInt64BE(lsn, at);
   message.writeBigInt64BE(BigInt(Date.now() - 946_684_800_000) * 1000n, 25);
-  message.writeUInt8(answer ? 1 : 0, 33);
+  message.writeUInt8(requestReply ? 1 : 0, 33);
   return message;
 };
 

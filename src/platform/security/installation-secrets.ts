@@ -108,11 +108,11 @@ const check = (db: Pool, name: SecretName, own: readonly string[]): Promise<void
         `${name} does not match the value registered for this installation, so other processes would reject what this one signs. Use the same value as the other processes, as a setting or from their LASTRO_HOME. If you rotated it, run \`lastro secrets accept ${name}\`, then restart every process with the new value.`,
         1,
       );
-    if ((await note(tx, name, own)) && rows.length > 0) await journalRotation(tx, name);
+    if ((await register(tx, name, own)) && rows.length > 0) await journalRotation(tx, name);
   });
 
 /** Registers the first fingerprint. Returns whether it is new. */
-const note = async (tx: Tx, name: SecretName, [first]: readonly string[]): Promise<boolean> => {
+const register = async (tx: Tx, name: SecretName, [first]: readonly string[]): Promise<boolean> => {
   const { rowCount } = await tx.query(
     'INSERT INTO segredos_instalacao (nome, impressao) VALUES ($1, $2) ON CONFLICT DO NOTHING',
     [name, first],
@@ -178,7 +178,7 @@ export const acceptSecret = async (
       : [fingerprint(name, await readText(config, name, { registered: false }))];
   await transaction(db, async (tx) => {
     await tx.query('DELETE FROM segredos_instalacao WHERE nome = $1', [name]);
-    await note(tx, name, own);
+    await register(tx, name, own);
     await journalRotation(tx, name);
     await recordAudit(tx, { at: new Date(), by, action: 'secrets.accept', resource: name });
   });

@@ -158,14 +158,14 @@ type Lane = S3BulkDeps & {
 /** Runs one connection's loop: requests an object, delivers it, and requests the next. */
 const runLane = ({ location, credentials, clock, client, sign, scratch, take, settle, rest }: Lane): void => {
   let task: Task;
-  let turn = 1;
+  let attempt = 1;
   let status = 0;
   let chunks: Buffer[] = [];
   let filled = 0;
 
   const expected = (): number => Math.min(task.object.size, task.read.work.maxBytes);
 
-  const ask = (): void => {
+  const sendRequest = (): void => {
     const { key, size, etag } = task.object;
     const path = `${location.basePath}/${encodeS3Path(`${location.prefix}${key}`)}`;
     const headers = sign(credentials(), clock(), path);
@@ -183,8 +183,8 @@ const runLane = ({ location, credentials, clock, client, sign, scratch, take, se
       return;
     }
     task = taken;
-    turn = 1;
-    ask();
+    attempt = 1;
+    sendRequest();
   };
 
   const deliver = (hand: () => void): void => {
@@ -195,8 +195,8 @@ const runLane = ({ location, credentials, clock, client, sign, scratch, take, se
   const fail = (error: Error): void => deliver(() => task.read.work.onFailure(task.index, error));
 
   const again = (failure: Error): void => {
-    if (turn === maxGetAttempts) fail(retriesExhausted(location.storeUrl, task.object.key, failure));
-    else setTimeout(ask, retryWaitMs(turn++));
+    if (attempt === maxGetAttempts) fail(retriesExhausted(location.storeUrl, task.object.key, failure));
+    else setTimeout(sendRequest, retryWaitMs(attempt++));
   };
 
   const changed = (): Error => new ObjectChangedError(task.object.key, location.storeUrl);

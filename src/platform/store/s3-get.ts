@@ -69,43 +69,48 @@ export const openS3Get = ({ location, region, credentials, clock }: S3GetDeps): 
     return pool.request({ path: target, method: 'GET', headers, signal, highWaterMark: 1024 * 1024 });
   };
 
-  const ask = async <T>(wanted: Wanted, read: (body: ObjectBody) => T | Promise<T>): Promise<T> => {
+  const requestWithRetries = async <T>(
+    wanted: Wanted,
+    read: (body: ObjectBody) => T | Promise<T>,
+  ): Promise<T> => {
     const { range, signal } = wanted.options ?? {};
-    for (let turn = 1; ; turn++) {
+    for (let attempt = 1; ; attempt++) {
       signal?.throwIfAborted();
       let failure: Error;
       try {
-        const answer = await send(wanted);
-        if (answer.statusCode === 200 || answer.statusCode === 206) return await read(await bodyOf(answer));
+        const response = await send(wanted);
+        if (response.statusCode === 200 || response.statusCode === 206)
+          return await read(await bodyOf(response));
         failure = responseError(
           location.storeUrl,
           wanted.what,
-          answer.statusCode,
-          await answer.body.text(),
+          response.statusCode,
+          await response.body.text(),
           range,
         );
-        if (!isBusy(answer.statusCode)) throw failure;
+        if (!isBusy(response.statusCode)) throw failure;
       } catch (error) {
         signal?.throwIfAborted();
         if (!(error instanceof Error) || !isTransient(error)) throw error;
         failure = error;
       }
-      if (turn === maxGetAttempts) throw retriesExhausted(location.storeUrl, wanted.what, failure);
-      await sleep(retryWaitMs(turn), undefined, signal ? { signal } : {});
+      if (attempt === maxGetAttempts) throw retriesExhausted(location.storeUrl, wanted.what, failure);
+      await sleep(retryWaitMs(attempt), undefined, signal ? { signal } : {});
     }
   };
 
   return {
     get: (key, options) => {
       const path = `${location.basePath}/${encodeS3Path(`${location.prefix}${key}`)}`;
-      return ask({ what: key, path, options }, (body) => body);
+      return requestWithRetries({ what: key, path, options }, (body) => body);
     },
     list: (request, signal) => {
       const prefix = `${location.prefix}${request.prefix}`;
       const query = encodeS3Query(listParameters({ ...request, prefix }));
       const options = signal ? { signal } : undefined;
-      return ask({ what: prefix, path: `${location.basePath}/`, query, options }, async (body) =>
-        relativeTo(location.prefix, parseListPage((await body.bytes()).toString('utf8'))),
+      return requestWithRetries(
+        { what: prefix, path: `${location.basePath}/`, query, options },
+        async (body) => relativeTo(location.prefix, parseListPage((await body.bytes()).toString('utf8'))),
       );
     },
     close: () => pool.close(),

@@ -13,7 +13,7 @@ export const maxGetAttempts = 6;
 export const idleTimeoutMs = 30_000;
 
 /** Returns the delay after a failed attempt (counted from 1): exponential back-off with jitter. */
-export const retryWaitMs = (turn: number): number => Math.random() * Math.min(5_000, 50 * 2 ** turn);
+export const retryWaitMs = (attempt: number): number => Math.random() * Math.min(5_000, 50 * 2 ** attempt);
 
 /** undici's codes for misuse or a closed client, which a retry would not fix. */
 const final = ['UND_ERR_INVALID_ARG', 'UND_ERR_CLOSED', 'UND_ERR_DESTROYED', 'UND_ERR_ABORTED'];

@@ -120,14 +120,14 @@ const putObject = async (
     }).done();
   };
   const whole = typeof body === 'string' || body instanceof Uint8Array;
-  for (let turn = 1; ; turn++) {
+  for (let attempt = 1; ; attempt++) {
     try {
       await send();
       return { size };
     } catch (error) {
       const status = error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
       // 409: another conditional write of this key is under way; S3 asks to try again.
-      if (ifNoneMatch && status === 409 && whole && turn < 10) await sleep(Math.random() * 20 * turn);
+      if (ifNoneMatch && status === 409 && whole && attempt < 10) await sleep(Math.random() * 20 * attempt);
       else if (!ifNoneMatch || status !== 412) throw error;
       // If a PUT's response is lost, the SDK's retry gets 412 for the object that it wrote itself.
       else if (await wroteItself(client, target, writeId)) return { size };

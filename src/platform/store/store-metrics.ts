@@ -6,7 +6,7 @@ import { BadKeyError, ObjectExistsError, ObjectNotFoundError, type Store } from 
  * Whether an error is an expected outcome of the call, such as a missing object, and not a failure of the
  * store.
  */
-const isAnswer = (error: unknown): boolean =>
+const isExpectedOutcome = (error: unknown): boolean =>
   error instanceof ObjectExistsError ||
   error instanceof ObjectNotFoundError ||
   error instanceof BadKeyError ||
@@ -24,7 +24,7 @@ export const measuredStore = (store: Store, metrics: Metrics): Store => {
   // Start each series at 0, since `increase` misses errors in a series' first sample.
   for (const operation of ['put', 'get', 'remove', 'list']) errors.inc({ operation }, 0);
   const count = (operation: string) => (error: unknown) => {
-    if (!isAnswer(error)) errors.inc({ operation });
+    if (!isExpectedOutcome(error)) errors.inc({ operation });
     throw error;
   };
   return {

@@ -209,7 +209,7 @@ const joined = (...notes: (string | false | undefined)[]): string | undefined =>
 const nullNote = (example: Profile['first']['missing']): string | undefined =>
   example && `${quoted(example.text)} read as null (first on line ${example.line})`;
 
-const heldType = (
+const keptOrWidenedType = (
   { widens, profile }: Subject,
   given: ColumnType,
   { known }: ColumnOptions,
@@ -246,7 +246,7 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
   const statedZone = optionFor(options.timeZone, title, alias);
   const isInstant = flags.zone || (flags.time && (statedZone ?? known.timeZone) !== undefined);
   const own: ColumnType = isInstant ? 'timestamptz' : flags.time ? 'timestamp' : 'date';
-  const typed = given ? heldType(subject, given, options) : { type: own };
+  const typed = given ? keptOrWidenedType(subject, given, options) : { type: own };
   const { timeZone, note }: Partial<Column> =
     typed.type === 'timestamptz' ? zoneOf(subject, statedZone, options) : {};
   return {
@@ -268,14 +268,15 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
 const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions): Column => {
   const { title, alias, given, known, profile } = subject;
   const { flags, first, digits } = profile;
-  if (given && heldType(subject, given, options).type === 'string') return textColumn(title, profile, false);
+  if (given && keptOrWidenedType(subject, given, options).type === 'string')
+    return textColumn(title, profile, false);
   const stated = optionFor(options.decimal, title, alias);
   const { choice: decimal, proved } = stated
     ? { choice: stated, proved: undefined }
     : chooseConvention(subject, profile.marks, known.decimal, contexts.decimal);
   const mark = decimal ?? '.';
   const typed = given
-    ? heldType(subject, given, options, mark)
+    ? keptOrWidenedType(subject, given, options, mark)
     : { type: numberType(title, profile, digits[mark], mark, options.purpose ?? 'store') };
   const note = given && !flags.debitCredit ? undefined : numberNote(title, typed.type, profile);
   return {

@@ -76,12 +76,12 @@ export const detectDialect = (start: string, given: Partial<CsvDialect>): CsvDia
       .filter((candidate) => !isPunctuation(candidate, lines));
   const usual = tried(separators);
   const candidates = usual.every(breaksQuotes) ? usual : usual.filter((one) => !breaksQuotes(one));
-  const most = Math.max(1, ...candidates.map(({ count }) => count));
+  const maxCount = Math.max(1, ...candidates.map(({ count }) => count));
   const rare = tried(rareSeparators).find(
-    (one) => one.width > 2 && one.count > most && regularFrom(one) !== Infinity && !breaksQuotes(one),
+    (one) => one.width > 2 && one.count > maxCount && regularFrom(one) !== Infinity && !breaksQuotes(one),
   );
   if (rare) return { separator: rare.separator, quote, width: rare.width };
-  const frequent = candidates.filter(({ count }) => count >= most / 2);
+  const frequent = candidates.filter(({ count }) => count >= maxCount / 2);
   const chosen =
     frequent
       .filter((one) => regularFrom(one) !== Infinity)

@@ -161,7 +161,7 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
   const { separator, quote = '"' } = dialect;
   let rest = '';
   let line = 1;
-  const settle = openQuoteJudge(dialect);
+  const resolveQuotes = openQuoteJudge(dialect);
 
   /**
    * Splits a chunk into rows. At the start of a record, `skip` may consume whole lines and return the offset
@@ -194,7 +194,7 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
         );
       // The last character may be the CR of a CRLF.
       if (!parsed || (!isLast && parsed.end >= text.length - 1)) break;
-      const { cells, end, problem }: Parsed = hasQuotes ? settle(text, at, parsed) : parsed;
+      const { cells, end, problem }: Parsed = hasQuotes ? resolveQuotes(text, at, parsed) : parsed;
       isClean ??= cleanText(text) === text;
       const clean = isClean
         ? cells

@@ -16,15 +16,15 @@ export type HealthDeps = {
 const readyWithinMs = 3_000;
 
 /** Shares one check among concurrent probes, caches its result for a second, and times out each probe. */
-const limited = (ask: () => Promise<void>): (() => Promise<void>) => {
-  let answer: Promise<void> | undefined;
+const limited = (check: () => Promise<void>): (() => Promise<void>) => {
+  let pending: Promise<void> | undefined;
   return async () => {
-    answer ??= ask().finally(() => setTimeout(() => (answer = undefined), 1_000).unref());
+    pending ??= check().finally(() => setTimeout(() => (pending = undefined), 1_000).unref());
     const late = sleep(readyWithinMs, undefined, { ref: false }).then(() => {
       throw new Error(`readiness check timed out after ${readyWithinMs} ms`);
     });
     late.catch(() => {});
-    await Promise.race([answer, late]);
+    await Promise.race([pending, late]);
   };
 };
 

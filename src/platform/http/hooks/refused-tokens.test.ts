@@ -6,16 +6,16 @@ it('reports an IP address with many rejected tokens until a minute after they st
   const metrics = openMetrics('test');
   let now = 600_000;
   const refused = watchRefusedTokens(metrics, () => now);
-  const told = async () =>
+  const reported = async () =>
     (await metrics.getSingleMetric('lastro_refused_tokens')?.get())?.values.map(({ labels, value }) => [
       labels['address'],
       value,
     ]);
   for (let count = 0; count < 120; count++) refused('203.0.113.7');
   refused('198.51.100.1');
-  expect(await told()).toEqual([['203.0.113.7', 120]]);
+  expect(await reported()).toEqual([['203.0.113.7', 120]]);
   now += 60_000;
-  expect(await told()).toEqual([['203.0.113.7', 120]]);
+  expect(await reported()).toEqual([['203.0.113.7', 120]]);
   now += 60_000;
-  expect(await told()).toEqual([]);
+  expect(await reported()).toEqual([]);
 });

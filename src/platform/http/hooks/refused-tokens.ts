@@ -7,9 +7,9 @@ const minuteMs = 60_000;
  * Min rejected tokens per minute for an address to be reported. Fewer suggest a misconfigured client, not an
  * attack.
  */
-const worthTelling = 50;
+const minReportedCount = 50;
 const maxReported = 20;
-const mostCounted = 10_000;
+const maxTrackedAddresses = 10_000;
 
 /**
  * Counts rejected tokens by IP address, and exposes a gauge of the top addresses in the current or previous
@@ -22,7 +22,7 @@ export const watchRefusedTokens = (
   let minute = 0;
   let before = new Map<string, number>();
   let running = new Map<string, number>();
-  const turn = (): void => {
+  const rotateWindow = (): void => {
     const current = Math.floor(now() / minuteMs);
     if (current === minute) return;
     before = current === minute + 1 ? running : new Map();
@@ -31,23 +31,23 @@ export const watchRefusedTokens = (
   };
   new Gauge({
     name: 'lastro_refused_tokens',
-    help: `Tokens rejected in the last minute, by IP address; only addresses with at least ${worthTelling}.`,
+    help: `Tokens rejected in the last minute, by IP address; only addresses with at least ${minReportedCount}.`,
     labelNames: ['address'] as const,
     registers: [metrics],
     collect() {
-      turn();
+      rotateWindow();
       this.reset();
-      const most = [...new Set([...before.keys(), ...running.keys()])]
+      const top = [...new Set([...before.keys(), ...running.keys()])]
         .map((address) => [address, Math.max(before.get(address) ?? 0, running.get(address) ?? 0)] as const)
-        .filter(([, count]) => count >= worthTelling)
+        .filter(([, count]) => count >= minReportedCount)
         .sort(([, one], [, next]) => next - one);
-      for (const [address, count] of most.slice(0, maxReported)) this.set({ address }, count);
+      for (const [address, count] of top.slice(0, maxReported)) this.set({ address }, count);
     },
   });
   return (address) => {
-    turn();
+    rotateWindow();
     const count = running.get(address);
-    if (count === undefined && running.size >= mostCounted) return;
+    if (count === undefined && running.size >= maxTrackedAddresses) return;
     running.set(address, (count ?? 0) + 1);
   };
 };

@@ -62,7 +62,7 @@ const timeoutMs = 5_000;
  * After the issuer fails to respond, refreshes fail immediately for this long, so that they do not queue
  * behind timeouts.
  */
-const awayMs = 5_000;
+const failFastMs = 5_000;
 
 const unavailable = (cause: unknown): Problem =>
   Object.assign(
@@ -122,7 +122,7 @@ export const openIssuerClient = ({
     expiresAt: Date.now() + (given.expires_in ?? 300) * 1_000,
   });
 
-  let awayUntil = 0;
+  let failFastUntil = 0;
 
   /**
    * Maps an explicit rejection by the issuer to `SignInRefused`, and a missing or invalid response to
@@ -204,7 +204,7 @@ export const openIssuerClient = ({
 
     /** Refreshes the tokens. @throws SignInRefused if the issuer has ended the user's session */
     refresh: async (tokens: Tokens): Promise<Tokens> => {
-      if (performance.now() < awayUntil) throw unavailable('a recent request to the issuer failed');
+      if (performance.now() < failFastUntil) throw unavailable('a recent request to the issuer failed');
       try {
         const server = await discover();
         const response = await oauth.refreshTokenGrantRequest(
@@ -218,7 +218,7 @@ export const openIssuerClient = ({
         return tokensOf(await oauth.processRefreshTokenResponse(server, client, response), tokens);
       } catch (error) {
         const refused = refusal(error);
-        if (!(refused instanceof SignInRefused)) awayUntil = performance.now() + awayMs;
+        if (!(refused instanceof SignInRefused)) failFastUntil = performance.now() + failFastMs;
         throw refused;
       }
     },

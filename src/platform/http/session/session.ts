@@ -147,22 +147,22 @@ const explainRefusal = (error: unknown): never => {
   throw error;
 };
 
-const leavingSchema = z.object({
+const pendingSignInSchema = z.object({
   state: z.string(),
   nonce: z.string(),
   verifier: z.string(),
   returnTo: z.string(),
 });
-type Leaving = z.output<typeof leavingSchema>;
+type PendingSignIn = z.output<typeof pendingSignInSchema>;
 
 /**
  * Reads the pending sign-in for `state` from its cookie. Returns undefined if the cookie is missing or
  * invalid.
  */
-const leavingOf = (request: FastifyRequest, state: string | null): Leaving | undefined => {
+const pendingSignInOf = (request: FastifyRequest, state: string | null): PendingSignIn | undefined => {
   const text = state === null ? '' : (parseCookie(request.headers.cookie ?? '')[pendingName(state)] ?? '');
   try {
-    return leavingSchema.parse(JSON.parse(text));
+    return pendingSignInSchema.parse(JSON.parse(text));
   } catch {
     return undefined;
   }
@@ -264,12 +264,12 @@ export const sessionRoutes =
         void reply.header('cache-control', 'no-store');
         try {
           const { url, pending } = await issuer.start(callbackOf(request));
-          const leaving: Leaving = { ...pending, returnTo };
+          const pendingSignIn: PendingSignIn = { ...pending, returnTo };
           // One cookie per sign-in attempt, so that tabs do not collide. It is SameSite=Lax, since it must be
           // sent on the redirect from the issuer.
           setCookie(reply, {
             name: pendingName(pending.state),
-            value: JSON.stringify(leaving),
+            value: JSON.stringify(pendingSignIn),
             maxAge: 600,
             sameSite: 'lax',
           });
@@ -283,14 +283,14 @@ export const sessionRoutes =
     app.get('/session/callback', { ...access, schema: { hide: true } }, async (request, reply) => {
       const answer = new URL(request.url, 'http://portal.invalid').searchParams;
       const state = answer.get('state');
-      const leaving = leavingOf(request, state);
+      const pendingSignIn = pendingSignInOf(request, state);
       void reply.header('cache-control', 'no-store');
       // This browser did not start this sign-in. It may be login CSRF, which signs the user in as somebody
       // else.
-      if (!leaving || state === null) return reply.redirect(withOutcome('/portal/', 'falhou'), 302);
+      if (!pendingSignIn || state === null) return reply.redirect(withOutcome('/portal/', 'falhou'), 302);
       setCookie(reply, { name: pendingName(state), value: '', maxAge: 0, sameSite: 'lax' });
       try {
-        const signedIn = await issuer.finish(answer, leaving, callbackOf(request));
+        const signedIn = await issuer.finish(answer, pendingSignIn, callbackOf(request));
         const now = clock();
         const { tokens } = signedIn;
         const principal = await authenticate(`Bearer ${tokens.access}`, { session: true }).catch(
@@ -315,10 +315,10 @@ export const sessionRoutes =
           requestId: request.id,
         });
         setCookie(reply, { name: cookieName, value: secret });
-        return reply.redirect(safeReturn(leaving.returnTo), 302);
+        return reply.redirect(safeReturn(pendingSignIn.returnTo), 302);
       } catch (error) {
         const outcome = reportFailure(request, error);
-        return reply.redirect(withOutcome(safeReturn(leaving.returnTo), outcome), 302);
+        return reply.redirect(withOutcome(safeReturn(pendingSignIn.returnTo), outcome), 302);
       }
     });
 

@@ -84,7 +84,7 @@ export const readSession = async (
  * A refresh holds a database connection while it calls the issuer. Running refreshes one at a time leaves the
  * rest of the pool for orders, even with many users or a slow issuer.
  */
-const inTurn = openSerialQueue();
+const serially = openSerialQueue();
 
 /**
  * Refreshes the session's tokens if they are stale. Only one of several concurrent requests calls the issuer,
@@ -99,7 +99,7 @@ export const refreshSession = (
     refresh,
   }: { now: Date; isStale: (tokens: Tokens) => boolean; refresh: (tokens: Tokens) => Promise<Tokens> },
 ): Promise<Session | null> =>
-  inTurn(() =>
+  serially(() =>
     transaction(db, async (tx) => {
       const session = await readSession(tx, secret, { now, lock: true });
       if (!session || !isStale(session.tokens)) return session;
