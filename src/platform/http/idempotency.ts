@@ -60,7 +60,7 @@ export const storeResponsesSql = (
          resposta, expira_em)
        SELECT cliente_id, chave, hash_corpo, status_http, local_http, resposta, expira_em FROM ${rows}
        WHERE chave IS NOT NULL AND pg_try_advisory_xact_lock(hashtextextended(cliente_id || ' ' || chave, 8080))
-       -- An expired answer stays until the next retention run, and is replaced by the new one here.
+       -- An expired response remains until the next retention run, so the new one replaces it here.
        ON CONFLICT (cliente_id, chave) DO UPDATE
          SET hash_corpo = excluded.hash_corpo, status_http = excluded.status_http,
            local_http = excluded.local_http, resposta = excluded.resposta, expira_em = excluded.expira_em
