@@ -1,7 +1,7 @@
 import { sandboxOrder } from '../sandbox/orders.ts';
 import { startOrdersTable } from '../sandbox/orders-table.ts';
 
-// DynamoDB's stand-in as a process of its own, with so many orders: <count>
+// Runs the DynamoDB stand-in in a separate process. Argument: the number of orders to generate.
 const count = Number(process.argv[2]);
 const until = new Date('2026-01-01T00:00:00.000Z');
 const standIn = await startOrdersTable({ index: false });

@@ -5,7 +5,9 @@ import type { OrdersTable } from '../src/archive/dynamodb/orders-table.ts';
 
 const until = new Date('2026-01-01T00:00:00.000Z');
 
-/** Ways to say how large an order is: as DynamoDB counts an item, or its JSON, which is half as long again and more. */
+/**
+ * Ways to measure an order: DynamoDB's item size, or the length of its JSON, which is over 1.5 times larger.
+ */
 export const sizes = {
   dynamodb: itemBytes,
   json: (item: Item): number => Buffer.byteLength(JSON.stringify(item)),
@@ -13,7 +15,7 @@ export const sizes = {
 
 type SizeOf = (item: Item) => number;
 
-/** Orders of about 1.2 KB, every one due. */
+/** Returns template orders of about 1.2 KB, all due for archiving. */
 const basisOf = (sizeOf: SizeOf): Item[] => {
   const items: Item[] = [];
   for (let index = 0; items.length < 2_000; index++) {
@@ -29,7 +31,10 @@ const basisOf = (sizeOf: SizeOf): Item[] => {
   return items;
 };
 
-/** A list whose first map says another instant: no two orders have the same text in any JSON column but their rules. */
+/**
+ * Sets a timestamp in the list's first map, so that every JSON column except the rules differs between
+ * orders.
+ */
 const shifted = (value: AttributeValue | undefined, name: string, at: string): AttributeValue => {
   const [first, ...others] = value !== undefined && 'L' in value ? value.L : [];
   if (!first || !('M' in first)) return value ?? { L: [] };
@@ -64,12 +69,14 @@ const nthOrder = (basis: readonly Item[], at: number, prefix: string): Item => {
   };
 };
 
-/** A table in memory that costs next to nothing, so that what is measured is the archive alone: eight windows. */
+/**
+ * A nearly free in-memory table, so that only the archive is measured. Its orders span eight archive windows.
+ */
 const costlessTable = (basis: readonly Item[], count: number, prefix: string): OrdersTable => ({
   describe: async () => ({ name: 'ordens', items: count, bytes: count * 1_200, index: null }),
   page: async (request) => {
     const from = request.kind === 'scan' ? Number(request.from?.ordem_id?.S ?? 0) : 0;
-    // As many as a page of 1 MB holds.
+    // 800 orders fill a 1 MB page.
     const to = Math.min(count, from + 800);
     const items = Array.from({ length: to - from }, (_, at) => nthOrder(basis, from + at, prefix));
     return { items, units: 0, ...(to < count ? { next: { ordem_id: { S: String(to) } } } : {}) };
@@ -79,7 +86,10 @@ const costlessTable = (basis: readonly Item[], count: number, prefix: string): O
   put: async () => ({ outcome: 'put', units: 0 }),
 });
 
-/** Orders of about 1.2 KB by `sizeOf`: how large they are on the average, and tables of them. */
+/**
+ * Returns the average size of the generated orders (about 1.2 KB by `sizeOf`) and a factory for tables of
+ * them.
+ */
 export const costlessOrders = (
   sizeOf: SizeOf,
 ): { averageBytes: number; table: (count: number, prefix: string) => OrdersTable } => {

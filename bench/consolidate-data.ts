@@ -53,8 +53,8 @@ const event = (index: number, next: () => number): string => {
 };
 
 /**
- * `count` files as Kafka Connect drops them, in hourly folders, the same for every call. Answers the folder. Made once:
- * the folder gets its name when it is complete.
+ * Writes `count` deterministic files in Kafka Connect's hourly folder layout and returns the folder. The
+ * folder is renamed into place when complete, and reused by later calls.
  */
 export const smallFiles = (parent: string, count: number): string => {
   const folder = join(parent, `consolidate-${count}`);

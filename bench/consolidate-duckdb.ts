@@ -1,13 +1,13 @@
 import { DuckDBInstance } from '@duckdb/node-api';
 
-// What is compared: DuckDB alone, <how> over <folder> into <file>. Each tuned way is the best of those that were
-// tried: one or two threads, formats auto, unstructured and newline_delimited, object sizes from 64 KB, with and
-// without the file's name. None keeps the order, and none checks what it reads: one bad file ends it.
-//   manual     the statement of its manual
-//   columns    explicit columns, which drop what they do not name; better with one thread, as two wait for one another
-//   documents  each document whole, as JSON text: what Lastro's rows hold
+// The DuckDB baseline. Arguments: <how> <folder> <file>. Each tuned variant is the fastest of those tried:
+// one or two threads; formats auto, unstructured and newline_delimited; object sizes from 64 KB; with and
+// without file names. No variant preserves order or validates its input: one bad file aborts it.
+// - manual: the statement from DuckDB's manual
+// - columns: explicit columns, which drop other fields; faster with one thread, because two contend
+// - documents: each whole document as JSON text, as in Lastro's rows
 const [how = 'manual', folder = '', to = ''] = process.argv.slice(2);
-// Beside its output, in the bench's own folder: killed, it leaves gigabytes.
+// Spill into the benchmark's own folder, because a killed DuckDB leaves gigabytes behind.
 const instance = await DuckDBInstance.create(':memory:', { temp_directory: `${to}.tmp` });
 const connection = await instance.connect();
 const glob = `${folder}/**/*.json`;

@@ -2,8 +2,9 @@ import { readdirSync, statSync } from 'node:fs';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
 import { Client, type Dispatcher } from 'undici';
 
-// The floor of reading many objects: bare GETs of all files under <folder> from <origin>/bucket by undici's dispatch in
-// <threads> threads of <connections> connections each. Nothing is signed, checked or kept; what to ask for is known.
+// Lower bound for reading many objects: plain GETs of all files under <folder> from <origin>/bucket, using
+// undici's dispatch in <threads> threads of <connections> connections each. There is no listing, signing,
+// validation or storage.
 type Share = { readonly origin: string; readonly paths: readonly string[]; readonly connections: number };
 
 const fetchAll = async ({ origin, paths, connections }: Share): Promise<void> => {

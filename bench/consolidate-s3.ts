@@ -3,8 +3,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-// A bucket over <folder>, each answer after <latency> ms: LIST in pages and GET, nothing else. Objects lie in memory with
-// their headers, so that an answer costs what node:http costs. Prints its port.
+// A minimal S3 server for <folder> that responds after <latency> ms and supports only paginated LIST and GET.
+// Objects and headers are in memory, so a response costs only node:http's overhead. Prints its port.
 const [folder = '', latency = '10'] = process.argv.slice(2);
 const page = 1_000;
 
@@ -32,11 +32,11 @@ const objects = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     const listed = `<Contents><Key>${key}</Key><Size>${body.length}</Size><ETag>&quot;${etag}&quot;</ETag><LastModified>2026-11-21T00:00:00.000Z</LastModified><StorageClass>STANDARD</StorageClass></Contents>`;
     return { key, body, head, listed };
   });
-/** By the path that a GET asks for: `+` and `=` are the only characters of these keys that are encoded. */
+/** Returns the GET path of a key. `+` and `=` are the only characters in these keys that need encoding. */
 const encoded = (key: string): string => `/bucket/${key.replaceAll('+', '%2B').replaceAll('=', '%3D')}`;
 const byPath = new Map(objects.map((object) => [encoded(object.key), object]));
 
-/** What a listing shows, in order: each made once. */
+/** Cache of sorted listing entries, by delimiter and prefix. */
 const shown = new Map<string, string[]>();
 const entriesOf = (prefix: string, delimiter: string | null): string[] => {
   const name = `${delimiter ?? ''} ${prefix}`;

@@ -79,7 +79,7 @@ const compare = async (): Promise<void> => {
   const folder = smallFiles(dataFolder, files);
   console.log(`${files} files; ${machine()}; median of ${runs}\n`);
   await cat(folder);
-  // The first run makes the tables' modules warm on disk and the database ready, as on every day but the first.
+  // Warm-up: the first run loads the modules into the disk cache and prepares the database, as in daily use.
   await lastro(folder, env);
   const floor = await repeat(runs, () => cat(folder));
   row('find | xargs cat (the floor)', floor);
@@ -101,7 +101,7 @@ const compare = async (): Promise<void> => {
   }
   row("DuckDB, read_json('**/*.json')", await duckdb('manual', folder));
   const coldHome = join(scratch, 'cold');
-  // The first start makes the database.
+  // The first start creates the database.
   await measure(process.execPath, [join(root, 'src/entry/lastro.ts'), 'consolidate', 'runs'], {
     env: { LASTRO_HOME: coldHome },
   });
@@ -143,7 +143,10 @@ const fromS3 = async (): Promise<void> => {
   const keysOf = { AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test', AWS_REGION: 'us-east-1' };
   // The lake stays a folder: only the small files come from the stand-in.
   const s3Env = { ...env, ...keysOf, AWS_ENDPOINT_URL: origin };
-  /** What the server used is no cost of the reader's, but takes the same cores. */
+  /**
+   * Measures `work` and reports the server's CPU time separately, because the server shares the reader's
+   * cores.
+   */
   const beside = async (name: string, work: () => Promise<Measured>): Promise<Measured> => {
     const before = cpuSecondsOf(standIn.pid as number);
     const measured = await repeat(runs, work);
@@ -186,7 +189,10 @@ const fromS3 = async (): Promise<void> => {
   await fauxqs.stop();
 };
 
-/** Two processes on one run. @throws Error unless both took batches, and the table has each document once */
+/**
+ * Measures two processes sharing one run.
+ * @throws Error unless both processed batches and the table has each document exactly once
+ */
 const shared = async (): Promise<void> => {
   const entry = join(root, 'src/entry/lastro.ts');
   const pool = openPool({ url: started.url, max: 1 });
@@ -196,7 +202,7 @@ const shared = async (): Promise<void> => {
     const running = lastro(folder, { ...env, LAKE_ASSISTANTS: '1' }).finally(() => {
       isOver = true;
     });
-    // What a worker does when it gets the run's job.
+    // Start an assistant once the run has claimed a task, as a worker would on receiving the run's job.
     const jobs = `SELECT run_id FROM runs WHERE state = 'running' AND EXISTS (SELECT FROM run_tasks WHERE claim IS NOT NULL)`;
     let runId: string | undefined;
     while (runId === undefined && !isOver) {
@@ -210,7 +216,7 @@ const shared = async (): Promise<void> => {
     );
     const run = await running;
     const { batches } = JSON.parse(assistant.stdout) as { batches: number };
-    // Processes that end during a measurement are counted in it, so the one that ended last has the CPU of both.
+    // A measurement includes every child that exits during it, so the later one has the CPU time of both.
     const cpu = Math.max(run.cpuSeconds, assistant.cpuSeconds);
     row(`${files} files, the run`, run, `CPU of both ${cpu.toFixed(1)} s`);
     row(`${files} files, its assistant`, assistant, `${batches} batches`);
@@ -222,7 +228,7 @@ const shared = async (): Promise<void> => {
   await pool.end();
 };
 
-/** One worker of this checkout and of release 0.2.0, in turns. Each has its own database. */
+/** Alternates between this checkout and release 0.2.0, each with one worker and its own database. */
 const besideRelease = async (): Promise<void> => {
   const files = Number(values.files);
   const folder = smallFiles(dataFolder, files);
@@ -232,7 +238,7 @@ const besideRelease = async (): Promise<void> => {
   const checkout = installRelease('0.2.0');
   const [ours, theirs]: [Measured[], Measured[]] = [[], []];
   try {
-    // The first turn migrates the databases and fills the caches.
+    // The first round migrates the databases and warms the caches.
     for (let turn = 0; turn <= runs; turn++) {
       const pair = [await lastro(folder, env), await lastro(folder, released, checkout)] as const;
       if (pair.some(({ summary }) => summary.rows !== files)) throw new Error(`expected ${files} rows`);

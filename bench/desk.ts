@@ -16,7 +16,9 @@ export type Desk = {
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 };
 
-/** An installation works with the secrets that it began with: a folder that is kept has them. */
+/**
+ * Loads or creates the secrets in `home`. A reused installation needs the secrets that it was created with.
+ */
 const secretsIn = async (home: string): Promise<Record<string, string>> => {
   const file = join(home, 'secrets.json');
   const kept = await readFile(file, 'utf8').catch(() => undefined);
@@ -27,8 +29,8 @@ const secretsIn = async (home: string): Promise<Record<string, string>> => {
 };
 
 /**
- * The order desk as a bank runs it, on one machine: API, worker and sandbox as processes of their own, on the embedded
- * PostgreSQL. `home`: a folder that is kept; default: one that is removed.
+ * Starts a production-like order desk on one machine: API, worker and sandbox as separate processes, on the
+ * embedded PostgreSQL. `home` is a persistent folder; the default is a temporary one.
  */
 export const openDesk = async ({
   home: kept,
@@ -73,7 +75,7 @@ export const openDesk = async ({
   const worker = await run(['src/entry/lastro.ts', 'worker'], settings);
   const db = new pg.Pool({ connectionString: postgres.url, max: 2 });
   opened.defer(() => db.end());
-  // On a new installation every pipeline is due at once, and would share the processors.
+  // On a new installation every pipeline is due at once, and would compete for CPU.
   await db.query("DELETE FROM pgboss.schedule WHERE name = 'pipelines_due'");
   const api = await run(['src/entry/lastro.ts', 'api'], settings);
   const closing = opened.move();

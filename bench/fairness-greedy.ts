@@ -7,7 +7,8 @@ import { newRandom } from '../test/quorum/random.ts';
 import { cnpjNumber, cpfNumber } from '../test/services/document-numbers.ts';
 import type { Greedy } from './fairness.ts';
 
-// The greedy client of `bench/fairness.ts`, in a thread of its own: the other must not wait for its bodies.
+// The greedy client of `bench/fairness.ts`. It has its own thread, so that building its bodies does not delay
+// the other client.
 
 const { url, token, staffToken, attack, orderKey, simpleOrder } = workerData as Greedy;
 const dispatcher = new Agent({ headersTimeout: 0, bodyTimeout: 0 });
@@ -62,7 +63,7 @@ const largeCompany = (index: number): string => {
   });
 };
 
-/** What it does without a pause, on how many connections. */
+/** The request that each attack repeats continuously, and its number of connections. */
 const attacks: Record<string, { connections: number; ask: (index: number) => Promise<number> }> = {
   simulations: {
     connections: 64,
@@ -106,7 +107,7 @@ await Promise.all(
     while (!stop.signal.aborted) {
       const status = await ask(index++).catch(() => 'no answer');
       if (!stop.signal.aborted) statuses[status] = (statuses[status] ?? 0) + 1;
-      // Its limit a minute is reached: it goes on as soon as it may.
+      // The per-minute rate limit was reached: pause briefly, then retry.
       if (status === 429) await sleep(1_000);
     }
   }),

@@ -10,8 +10,8 @@ import { largeOrder } from '../test/quorum/large-order.ts';
 import { openDesk } from './desk.ts';
 import { machine, quantile } from './machine.ts';
 
-// What one client can do to another. The greedy one uses the area CRD01 and all that its limits let through; the modest
-// one reads and places an order of CRD02 every 100 ms.
+// Measures how much one client can slow another. The greedy client uses area CRD01 up to its limits; the
+// modest client reads and places an order in CRD02 every 100 ms.
 
 const { values } = parseArgs({
   options: {
@@ -27,7 +27,7 @@ if (values.help) {
   process.exit(0);
 }
 
-/** The limits that the desk promises, in milliseconds at the 99th percentile. */
+/** The p99 latency targets, in milliseconds. */
 const promised = { get: 200, order: 2_000 };
 
 await using closing = new AsyncDisposableStack();
@@ -92,7 +92,10 @@ const untilDecided = async (call: Call, orderKey: string): Promise<void> => {
   }
 };
 
-/** From the request to the decision, in milliseconds. Not by the API: asking for it again and again would be a load. */
+/**
+ * Returns the milliseconds from request to decision. Reads the database, because polling the API would add
+ * load.
+ */
 const decisionTimes = async (orders: { orderKey: string; askedAt: number }[]): Promise<number[]> => {
   for (;;) {
     const { rows } = await db.query<{ ms: number | null }>(
@@ -108,7 +111,7 @@ const decisionTimes = async (orders: { orderKey: string; askedAt: number }[]): P
 
 const callbackUrl = `http://127.0.0.1:${(silent.address() as AddressInfo).port}/`;
 
-/** What the thread of the greedy client is told. */
+/** The `workerData` of the greedy client's thread. */
 export type Greedy = {
   url: string;
   token: string;
@@ -164,7 +167,7 @@ const measure = async (attack: string, orderKey: string) => {
   };
 };
 
-// Warm: connections, threads, the partners' standards.
+// Warm up the connections, threads and cached partner parameters.
 const largeKey = keyOf(await greedy('POST', '/v1/orders', largeOrder(0)));
 await untilDecided(greedy, largeKey);
 for (let count = 0; count < 50; count++)

@@ -31,7 +31,10 @@ import { machine } from './machine.ts';
 const { values } = parseArgs({ options: { orders: { type: 'string', default: '1000000' } } });
 const count = Number(values.orders);
 
-/** Their numbers begin with the time, as those of real orders do. Orders of a year up to the end of November 2026: of 100, 84 with quorum, 11 without, 2 cancelled, 3 open. */
+/**
+ * Inserts a year of orders up to the end of November 2026, with time-prefixed ids like real ones. Of every
+ * 100, 84 have quorum, 11 do not, 2 are cancelled and 3 are open.
+ */
 const ordersSql = `
   INSERT INTO envelopes (envelope_id, area_id, status_envelope, plataforma_id, meio_assinatura_id, poder, requisitante_id,
     tipo_requisitante, numero_participantes, coro_completo, motivo_falha, pedido, parametros, prazo_decisao, data_criacao,
@@ -57,7 +60,7 @@ const eventsSql = `
         200 + i % 1000 + CASE WHEN i % 20 = 0 THEN 60000 ELSE 0 END, '{}')) e (n, tipo, depois, detalhe)
   WHERE e.tipo IS NOT NULL ORDER BY envelope_id, e.n`;
 
-/** A call to a partner for each order, told to the counter as a process tells them. */
+/** Records one partner call per order through the production call counter. */
 const countCalls = async (pool: Pool): Promise<void> => {
   let at = new Date();
   const prices = { powers: 0.2 };
@@ -75,7 +78,7 @@ const countCalls = async (pool: Pool): Promise<void> => {
   await counter.close();
 };
 
-/** The same calls, one by one. */
+/** Computes the expected figures for the calls of `countCalls` from individual rows. */
 const callsSql = `
   SELECT CASE WHEN i % 2 = 0 THEN 'powers' ELSE 'people' END AS partner, count(*)::int AS calls,
     count(*) FILTER (WHERE i % 50 = 0)::int AS failures, CASE WHEN i % 2 = 0 THEN count(*)::int * 20 END AS "costCents",
@@ -89,7 +92,7 @@ const seconds = async <T>(work: () => Promise<T>): Promise<{ value: T; seconds: 
   return { value, seconds: (performance.now() - begun) / 1_000 };
 };
 
-/** The median and the longest of some turns, in ms. */
+/** Runs `work` repeatedly and returns the median and maximum duration, in ms. */
 const often = async (work: () => Promise<unknown>, turns = 15): Promise<{ median: number; most: number }> => {
   const times: number[] = [];
   for (let turn = 0; turn < turns; turn++) times.push(1_000 * (await seconds(work)).seconds);
@@ -99,7 +102,7 @@ const often = async (work: () => Promise<unknown>, turns = 15): Promise<{ median
 
 const inPeriod = `(data_criacao AT TIME ZONE 'America/Sao_Paulo')::date BETWEEN $1 AND $2`;
 
-/** The same figures, of the operational table alone. */
+/** Computes the expected order figures directly from the operational table. */
 const ownFigures = async (pool: Pool, { from, to }: Period, key: string) => {
   const { rows } = await pool.query<Record<string, unknown>>(
     `SELECT ${key} AS key, count(*)::int AS orders, count(*) FILTER (WHERE coro_completo)::int AS quorum,
@@ -149,7 +152,7 @@ const compare = async (pool: Pool, period: Period): Promise<void> => {
   expectStep(decision.medianMs, ended[0]?.median);
 };
 
-/** Medians are told to the next step of 12%. */
+/** Checks a reported median, which is rounded up to a histogram bucket 12% wide. */
 const expectStep = (found: number | null, exact: number | undefined): void => {
   const ratio = (found ?? 0) / (exact ?? 1);
   assert.ok(ratio >= 1 && ratio < 1.13, `expected the median within a step of 12%, found ${ratio} times it`);

@@ -58,7 +58,7 @@ const bytesOfTable = async (name: string): Promise<number> => {
   return sizes.reduce((sum, { size }) => sum + size, 0);
 };
 
-/** Changes 1,000 rows that are spread over the whole table of the latest load, and rolls that back. */
+/** Updates 1,000 rows spread across the most recently loaded table, then rolls the update back. */
 const upsert = async (rows: number): Promise<void> => {
   const name = `t${loads - 1}`;
   const state = async (): Promise<string> =>

@@ -14,7 +14,7 @@ const trades = words(
 
 const pick = (list: readonly string[], n: number): string => list[n % list.length] ?? '';
 
-/** Five people each, with few distinct names: a common word matches tens of thousands. */
+/** Returns company `n`, with five people. Names repeat, so a common search word matches tens of thousands. */
 export const companyOf = (n: number) => ({
   cnpj: cnpjNumber(n),
   name: `${pick(trades, n)} ${pick(surnames, n)} ${n.toString(36)} Ltda`,

@@ -15,9 +15,9 @@ const companyOf = (index: number) => ({
 const batch = 20_000;
 
 /**
- * Fills a database up to so many orders: few companies have many, most have few; one in ten orders has no quorum, few
- * wait for a review. Nothing is told to whoever follows orders, such as the lake: it would be at work while something
- * else is measured.
+ * Fills a database up to `orders` orders, skewed towards a few companies. One in ten has no quorum, and a few
+ * await review. Triggers are disabled, so that consumers such as the lake export do not run during a
+ * measurement.
  */
 export const fillOrders = async (
   db: pg.Pool,

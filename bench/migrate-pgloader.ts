@@ -13,8 +13,8 @@ import { instalment, instalmentColumns, openInstalments, rowsInBlock } from './m
 import { cpuSecondsOf, type Measured, measure, postmasterPid } from './processes.ts';
 
 // npm run bench:migrate; apt-get install pgloader
-// Whole commands beside each other: `lastro migrate run` and pgloader each move a table and its key to one PostgreSQL, from
-// a server that answers both from memory. What they brought is then compared with what the source has.
+// Compares `lastro migrate run` with pgloader, end to end. Each copies a table and its primary key from the
+// same in-memory server to the same PostgreSQL. Both results are then compared with the source.
 
 const { values } = parseArgs({ options: { rows: { type: 'string', default: '1000000' } }, strict: false });
 const rows = Number(values.rows);
@@ -38,7 +38,7 @@ const answer = (types: readonly string[], found: (string | null)[][]): ResultSet
   })(),
 });
 
-/** What pgloader asks before it copies: for columns, indexes and foreign keys. */
+/** Responds to pgloader's catalogue queries for columns, indexes and foreign keys. */
 const catalogueAnswer = (sql: string): ResultSet | undefined => {
   if (sql.includes('INFORMATION_SCHEMA.COLUMNS'))
     return answer(
@@ -58,7 +58,7 @@ const catalogueAnswer = (sql: string): ResultSet | undefined => {
   return sql.includes('REFERENTIAL_CONSTRAINTS') ? answer(['sysname'], []) : undefined;
 };
 
-/** What `lastro migrate plan` has asked of the catalogue; `run` asks it again. */
+/** Cached responses to the catalogue queries of `lastro migrate plan`, which `run` repeats. */
 const asked = new Map<string, Buffer[]>();
 
 const fromMemory = async (
@@ -89,7 +89,7 @@ const block = JSON.stringify(
   ),
 );
 
-/** How many values of each column are not the source's, of those columns that have any. */
+/** Counts the values that differ from the source, by column. Columns without differences are omitted. */
 const wrongValues = async (table: string): Promise<Record<string, number>> => {
   const wrong = columns
     .slice(1)
@@ -119,7 +119,7 @@ const show = async (name: string, work: () => Promise<Measured>): Promise<number
 };
 
 try {
-  // The database behind the source has the same rows, for what it is asked to count and add up.
+  // The stand-in's backing database needs the same rows, to serve count and sum queries.
   await source.run(createTable);
   await source.pool.query(
     'INSERT INTO dbo.parcela SELECT * FROM json_populate_recordset(null::dbo.parcela, $1)',
@@ -130,7 +130,7 @@ try {
      FROM dbo.parcela, generate_series(1, ${rows / rowsInBlock - 1}) n`,
   );
 
-  // Without DATABASE_URL they join the database of this home.
+  // Without DATABASE_URL, the commands use the embedded database of LASTRO_HOME.
   const env = { LASTRO_HOME: home, DATABASE_URL: undefined, MIGRATE_SOURCE: source.url };
   const plan = join(home, 'plan');
   const lastro = (...args: string[]) =>
@@ -138,10 +138,10 @@ try {
       env,
     });
   await lastro('plan', '--into', plan, '--name', 'lastro_target');
-  // An installation has its own tables already.
+  // Create Lastro's own tables before measuring, as an existing installation has them.
   await lastro('status');
 
-  // Without this file pgloader stops at the first letter beyond ASCII.
+  // Without this file pgloader fails on the first non-ASCII character.
   const freetds = join(home, 'freetds.conf');
   await writeFile(freetds, '[global]\n  tds version = 7.4\n  client charset = UTF-8\n');
   const script = join(home, 'pgloader.load');

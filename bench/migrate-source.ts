@@ -1,8 +1,8 @@
 import { encodingOf } from '../sandbox/sqlserver/encode.ts';
 import { resultSetBytes, serveTds } from '../sandbox/sqlserver/server.ts';
 
-// A SQL Server that answers from memory with a table of instalments: what reads them is measured, not what makes them. Run
-// as a process of its own, told how many rows, it answers every query so; prints its port.
+// A SQL Server stand-in that serves a table of instalments from memory, so that only the reader is measured.
+// Run as a process, it takes a row count, prints its port and returns those rows.
 
 export const instalmentColumns = [
   ['Id', 'bigint'],
@@ -21,7 +21,7 @@ export const instalmentColumns = [
   ['Canal', 'varchar(20)'],
 ] as const;
 
-/** So many instalments differ; all others are the same ones again, each with an `Id` of its own. */
+/** Number of distinct instalments. Later rows repeat them with a new `Id`. */
 export const rowsInBlock = 1_000;
 
 /** The values of a row, as PostgreSQL prints them. */
@@ -46,7 +46,9 @@ async function* each<Item>(items: Iterable<Item>): AsyncGenerator<Item[]> {
   for (const item of items) yield [item];
 }
 
-/** pgloader asks for dates as texts, and for a bigint as a numeric. */
+/**
+ * Returns the column type that the query requests. pgloader reads dates as text, and a bigint as a numeric.
+ */
 const askedType = (sql: string, name: string, type: string): string =>
   sql.includes(`convert(varchar(30), [${name}]`)
     ? 'varchar(30)'
@@ -54,7 +56,10 @@ const askedType = (sql: string, name: string, type: string): string =>
       ? 'numeric(20)'
       : type;
 
-/** The answer to a query for `rows` instalments, with columns of the types that it asks for. */
+/**
+ * Returns a generator of the encoded result set for `rows` instalments, with the column types that `sql`
+ * requests.
+ */
 export const openInstalments = async (sql: string, rows: number): Promise<() => Iterable<Buffer>> => {
   const columns = instalmentColumns.map(([name, type]) => ({
     name,
@@ -66,7 +71,7 @@ export const openInstalments = async (sql: string, rows: number): Promise<() => 
   );
   const end = encoded.pop() ?? Buffer.alloc(0);
   const body = Buffer.concat(encoded);
-  // A row's mark, the size of its `Id`, and for a numeric the sign come before the number.
+  // The `Id` value follows the row token, a length byte and, for a numeric, a sign byte.
   const before = askedType(sql, 'Id', '') === '' ? 2 : 3;
   let length = 0;
   const places = encoded.map((row) => {
@@ -86,7 +91,7 @@ export const openInstalments = async (sql: string, rows: number): Promise<() => 
 
 if (import.meta.main) {
   const answer = await openInstalments('', Number(process.argv[2]));
-  // Drivers first set their connection up, which has no rows to answer.
+  // Drivers first send connection setup statements, which return no rows.
   const { port } = await serveTds({
     answer: async (sql) => (/^(SELECT)?$/.test(sql.trim()) ? answer() : undefined),
   });

@@ -20,7 +20,8 @@ import { machine } from './machine.ts';
 import { instalmentColumns } from './migrate-source.ts';
 
 // npm run bench:migrate [-- --rows 1000000 --runs 3]
-// Reading beside the driver's own rows, and beside what the socket alone gives; the proof beside COPY that nobody looks at.
+// Compares Lastro's reader with the driver's row parsing and with draining the socket, and validation with a
+// COPY whose output is discarded.
 
 const { values } = parseArgs({
   options: { rows: { type: 'string', default: '1000000' }, runs: { type: 'string', default: '3' } },

@@ -29,7 +29,7 @@ const { values } = parseArgs({
 const run = promisify(execFile);
 const seconds = (from: number): number => (performance.now() - from) / 1_000;
 
-/** AUC and KS of scored people in a Parquet file, reading included, beside scikit-learn in the same run. */
+/** Times AUC and KS over scores in a Parquet file, including the read, and compares with scikit-learn. */
 const figures = async (): Promise<void> => {
   const session = await openDuckDb({ threads: 2 });
   try {
@@ -91,7 +91,7 @@ const training = async (): Promise<void> => {
   }
 };
 
-/** Through HTTP, with the evidence stored: one after the other, then 300 a second. */
+/** Times credit decisions over HTTP, including storing the evidence: sequentially, then at 300 per second. */
 const decisions = async (): Promise<void> => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-bench-'));
   const postgres = await startEmbeddedPostgres({ home });

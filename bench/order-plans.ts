@@ -14,8 +14,8 @@ import { openStore } from '../src/platform/store/open-store.ts';
 import { explainDecision } from '../src/quorum/threads/decision-responses.ts';
 import { explainedPool } from '../test/services/explained.ts';
 
-// The plans of the order desk's queries, as PostgreSQL ran them on a database that has many orders: prints
-// them as Markdown. Nothing is rewritten for it: the product's own functions run, and `auto_explain` tells.
+// Prints the plans of the order desk's queries as Markdown, for a database with many orders. It runs the
+// product's own functions and captures their plans with `auto_explain`.
 
 const { values } = parseArgs({ options: { home: { type: 'string' }, help: { type: 'boolean' } } });
 if (values.help || values.home === undefined) {

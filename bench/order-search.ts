@@ -11,8 +11,8 @@ import { openPool } from '../src/platform/postgres/pool.ts';
 import { machine, quantile } from './machine.ts';
 import { fillOrders } from './many-orders.ts';
 
-// What people type into the portal's search, and how they filter its list, over a million orders. The peer is
-// PostgreSQL itself: the same connection reads one row by its key, which is the least that any answer takes.
+// Times the portal's searches and list filters over a million orders. The baseline is a primary-key lookup on
+// the same connection.
 
 const { values } = parseArgs({
   options: {

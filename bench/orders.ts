@@ -9,7 +9,7 @@ import { type Desk, openDesk } from './desk.ts';
 import { machine, quantile } from './machine.ts';
 import { cpuSecondsOf, postmasterPid, residentMiB } from './processes.ts';
 
-// The order desk on one machine, with partners that answer in 20 ms and this load generator beside it.
+// Benchmarks the order desk on one machine, shared with this load generator. Partners respond in 20 ms.
 
 const { values } = parseArgs({
   options: {
@@ -36,7 +36,7 @@ if (values.help) {
 const notice = (text: string): void => void process.stderr.write(`${text}\n`);
 type Bench = Desk & { http: HttpPool; token: string; postgresPid: number };
 
-// The seed and the number that the sandbox itself uses.
+// The sandbox's default seed and number of companies.
 const companies = openDirectory(20_261_122, 1_000)
   .list()
   .filter(({ demo }) => demo === null)
@@ -67,7 +67,7 @@ const place = async ({ http, token }: Bench, index: number): Promise<string> => 
 
 const openOrders = async (db: pg.Pool): Promise<number> => {
   const { rows } = await db.query<{ n: string }>(
-    // An order that waits for a review is done as far as the desk goes: a few of the sandbox's companies need one.
+    // An order awaiting review counts as done. A few of the sandbox's companies need a review.
     `SELECT count(*) AS n FROM envelopes
      WHERE status_envelope IN ('rascunho', 'em_processamento') AND motivo_espera IS DISTINCT FROM 'needs_review'`,
   );
@@ -140,7 +140,7 @@ const measureThroughput = async (desk: Bench, count: number) => {
   };
 };
 
-/** One order at a time: from the request until the decision is there to be read. */
+/** Measures the latency from request to readable decision, one order at a time. */
 const measureAlone = async (desk: Bench, count: number) => {
   const whole: number[] = [];
   const from = new Date();
@@ -166,7 +166,9 @@ const measureAlone = async (desk: Bench, count: number) => {
   };
 };
 
-/** Orders that come evenly, whether or not earlier ones are answered: what a client sees below the most. */
+/**
+ * Measures latency below peak throughput, by sending orders at a fixed rate without waiting for responses.
+ */
 const measureSteady = async (desk: Bench, perSecond: number) => {
   const from = new Date();
   const began = performance.now();
@@ -209,7 +211,10 @@ const measureMemory = async (desk: Bench, count: number) => {
 /** Spreads copies over twenty areas. */
 const areaOfCopy = "'A' || (('x' || substr(md5(envelope_id || '$copy'), 1, 4))::bit(16)::int % 20)";
 
-/** What is made anew for a copy, beside the order's key; `''`: left to the table. `$copy` is the copy's number. */
+/**
+ * Columns to regenerate in a copy, besides the order key. `''` uses the column's default; `$copy` is the
+ * copy's number.
+ */
 const copied: Record<string, Record<string, string>> = {
   envelopes: { area_id: areaOfCopy },
   partes: {},
@@ -235,7 +240,7 @@ const store = async (db: pg.Pool, count: number): Promise<void> => {
   for (let copy = 1; copy <= Math.ceil((count - kept) / decided); copy++) {
     // A ULID of 2020 and after: older than the orders that are measured, spread over the key's range.
     const envelope_id = `'ord_01D' || upper(substr(md5(envelope_id || '${copy}'), 1, 23))`;
-    // Together, as orders are written: the lake takes over what it finds.
+    // Write all tables in one transaction, as real orders do, because the lake export may read at any time.
     await transaction(db, async (tx) => {
       for (const [table, own] of Object.entries(copied)) {
         const { rows: columns } = await tx.query<{ name: string }>(
@@ -255,7 +260,8 @@ const store = async (db: pg.Pool, count: number): Promise<void> => {
       }
     });
   }
-  // Else the measured orders pay for what the copying left to do: writing pages back, freezing, autovacuum.
+  // Otherwise the measured orders would pay for the copy's deferred work: flushing pages, freezing and
+  // autovacuum.
   await db.query('VACUUM (FREEZE, ANALYZE)');
   await db.query('CHECKPOINT');
 };

@@ -9,7 +9,10 @@ const version = '1.31.0';
 const lastroScript = join(import.meta.dirname, 'pipelines-process.ts');
 const dltScript = join(import.meta.dirname, 'pipelines-dlt.py');
 
-/** One row: how many there are now, a digest of what they say, and how many versions there are with those before. */
+/**
+ * SQL that returns the current row count, a digest of those rows, and the number of versions including
+ * history.
+ */
 const heldSql = (current: string, versions: string): string => `
   SELECT count(*)::INT AS linhas,
     md5(string_agg(concat_ws('|', id, data, conta, valor, moeda, descricao), ';' ORDER BY id)) AS resumo,
@@ -26,7 +29,7 @@ const heldByDlt = heldSql(
   'SELECT count(*) FROM lake.bench',
 );
 
-/** The file may be of a newer DuckDB than ours: dlt's own one reads it. */
+/** Queries with dlt's own DuckDB, because the file's format may be too new for Lastro's. */
 const queryFile = `import duckdb, json, sys
 row = duckdb.connect(sys.argv[1], read_only=True).execute(sys.argv[2]).fetchone()
 print(json.dumps(row, separators=(',', ':')), end='')`;
@@ -43,9 +46,9 @@ type Deps = {
 };
 
 /**
- * Lastro beside dlt on the same API: a full list with history, loaded into nothing, then once more with 1 % of its rows
- * changed. Whole processes are measured, from start to end; Lastro's CPU has PostgreSQL's in it.
- * @throws Error where the two do not hold the same rows and as many versions
+ * Compares Lastro with dlt on the same API: a first full load with history, then a reload with 1% of the rows
+ * changed. Times cover whole processes, and Lastro's CPU includes PostgreSQL's.
+ * @throws Error if the two differ in their rows or their number of versions
  */
 export const besideDlt = async (deps: Deps): Promise<void> => {
   const { base, postgresPid, freshDatabase, scratch, rows, runs } = deps;
@@ -83,7 +86,7 @@ export const besideDlt = async (deps: Deps): Promise<void> => {
         async () => results[load].lastro.push(await lastro('full', url, folder, at)),
         async () => results[load].dlt.push(await python(dltScript, base, folder, String(rows))),
       ];
-      // Who begins changes with each turn.
+      // Alternate which tool runs first.
       for (const side of turn % 2 === 0 ? sides : sides.reverse()) await side();
       const { lastro: ours, dlt: theirs } = results[load];
       print(`run ${turn + 1}, ${load} load`, ours.at(-1) as Measured, theirs.at(-1) as Measured);

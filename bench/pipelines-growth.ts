@@ -10,13 +10,13 @@ const dltScript = join(import.meta.dirname, 'pipelines-growth-dlt.py');
 const capSeconds = 7_200;
 
 export type GrowthOptions = {
-  /** `narrow:300000`, `wide:100000`. */
+  /** Tables as `shape:rows`, such as `narrow:300000` or `wide:100000`. */
   readonly tables: readonly string[];
-  /** Daily increments of 1,000 rows: half of recent keys, then half of scattered ones. */
+  /** Number of daily increments of 1,000 rows. The first half use recent keys, the rest scattered keys. */
   readonly days: number;
   /** Lastro's settings, such as LAKE_MEMORY and TRANSFORM_ENGINE. */
   readonly env: NodeJS.ProcessEnv;
-  /** The table whose first increments dlt also takes. */
+  /** The table whose first increments are also loaded with dlt, for comparison. */
   readonly besideDlt?: string | undefined;
   readonly postgresPid: number;
   readonly freshDatabase: () => Promise<string>;
@@ -25,7 +25,10 @@ export type GrowthOptions = {
 
 type Step = Measured & { readonly held: unknown };
 
-/** Runs one step of a table in a process of its own. Times are the median of its increments, without the process's start. */
+/**
+ * Runs one step for a table in a new process. Returns the median times of its increments, excluding process
+ * startup.
+ */
 const growthStep = async (
   env: NodeJS.ProcessEnv,
   table: string,
@@ -50,8 +53,8 @@ export const showStep = (what: string, { seconds, cpuSeconds, peakMb }: Measured
   );
 
 /**
- * Loads each table, gives it daily increments, maintains it, and checks what it holds.
- * @throws Error if a step fails, or a table has other rows than it should
+ * Loads each table, applies daily increments, runs maintenance and checks the contents.
+ * @throws Error if a step fails or a table has unexpected rows
  */
 export const growth = async (options: GrowthOptions): Promise<void> => {
   const { tables, days, scratch } = options;
@@ -65,7 +68,7 @@ export const growth = async (options: GrowthOptions): Promise<void> => {
     costs.set(table, steps);
     const home = join(scratch, table.replace(':', '-'));
     await mkdir(home, { recursive: true });
-    // The command line caches its compiled modules too.
+    // Cache compiled modules, as the CLI does.
     const env = {
       ...options.env,
       NODE_COMPILE_CACHE: join(scratch, 'compiled'),
@@ -98,7 +101,7 @@ export const growth = async (options: GrowthOptions): Promise<void> => {
   showRatios([...costs].filter(([table]) => table.startsWith('narrow')));
 };
 
-/** Each step of the larger tables as a multiple of the same step of the first table. */
+/** Prints each step's cost for the larger tables, as a multiple of its cost for the first table. */
 const showRatios = ([small, ...larger]: [table: string, steps: Map<string, Measured>][]): void => {
   for (const [table, steps] of larger) {
     console.log(`${table} against ${small?.[0]}`);
@@ -112,7 +115,10 @@ const showRatios = ([small, ...larger]: [table: string, steps: Map<string, Measu
   }
 };
 
-/** Three increments on both sides, each a whole process; Lastro's CPU includes PostgreSQL's. Returns their number. */
+/**
+ * Times three increments with Lastro and with dlt, each as a whole process. Lastro's CPU includes
+ * PostgreSQL's. Returns the number of increments.
+ */
 const besideDlt = async (
   { postgresPid }: GrowthOptions,
   env: NodeJS.ProcessEnv,

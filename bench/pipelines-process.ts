@@ -77,7 +77,7 @@ const openDeps = async (
     pipelines,
     env: {},
     send: transport.send,
-    // It moves on: an answer that is not newer than silver would make silver anew.
+    // The clock must advance: a response that is not newer than silver would trigger a rebuild of silver.
     clock: () => new Date(Date.parse(now) + ticks++),
     engine: async () => engine,
     stagingFolder: join(folder, 'staging'),
@@ -95,7 +95,7 @@ const report = (facts: Record<string, number>): void => {
   process.stdout.write(`${JSON.stringify({ ...facts, cpuSeconds, peakMb: usage.maxRSS / 1000 })}\n`);
 };
 
-/** The floor: the same bytes over the same client, parsed and thrown away. */
+/** Measures the lower bound: fetches the same bytes with the same client, then parses and discards them. */
 const floor = async (): Promise<void> => {
   const { send, close } = openTransport();
   const begun = performance.now();
@@ -145,7 +145,7 @@ const bronze = async (): Promise<void> => {
   await deps.end();
 };
 
-/** Bronze is there: silver, or gold, alone. */
+/** Measures only the silver or gold step. Bronze must already be loaded. */
 const layer = async (name: 'silver' | 'gold'): Promise<void> => {
   const pipeline = bench('bench', rows);
   const deps = await openDeps([pipeline]);
@@ -156,7 +156,7 @@ const layer = async (name: 'silver' | 'gold'): Promise<void> => {
   await deps.end();
 };
 
-/** Fifty pipelines: once to have tables, then a run with nothing new, nothing due and everything asked again. */
+/** Loads fifty pipelines, then times a run with nothing due and a run that refetches unchanged data. */
 const idle = async (): Promise<void> => {
   const pipelines = Array.from({ length: 50 }, (_, n) => bench(`idle_${n}`, 20));
   const deps = await openDeps(pipelines);
@@ -173,7 +173,7 @@ const idle = async (): Promise<void> => {
   await deps.end();
 };
 
-/** The whole list as it is at a time, into bronze and silver with history, as a worker takes it. */
+/** Loads the full list as of `now` into bronze and silver, with history, as a worker would. */
 const fullList = async (now: string): Promise<void> => {
   const pipeline = bench('bench', rows, { full: true, every: 'day' });
   const deps = await openDeps([pipeline], now);
@@ -182,7 +182,7 @@ const fullList = async (now: string): Promise<void> => {
   await deps.end();
 };
 
-/** Prints the first row of an answer as JSON. */
+/** Prints the first row of a query's result as JSON. */
 const query = async (sql: string): Promise<void> => {
   const deps = await openDeps([]);
   for await (const { rows: found } of (await deps.engine()).query(sql)) {

@@ -104,7 +104,7 @@ const layers = async (): Promise<void> => {
   );
 };
 
-/** On a PostgreSQL of its own, whose commits are on disk as dlt's are. */
+/** Runs `part` on a separate PostgreSQL with durable commits, since dlt's commits are durable too. */
 const durably = async (
   part: (server: { postgresPid: number; freshDatabase: () => Promise<string> }) => Promise<void>,
 ): Promise<void> => {
@@ -123,7 +123,7 @@ const growthOptions = {
   scratch,
 };
 
-/** The same with a real Trino and S3 server on this machine. The figures are those of Lastro's process alone. */
+/** Runs the growth benchmark on a real local Trino and S3 server. The figures cover only Lastro's process. */
 const growthOnTrino = async (): Promise<void> => {
   const url = await freshDatabase();
   const { env, stop } = await startLakeCluster(url);

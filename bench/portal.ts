@@ -5,8 +5,8 @@ import { openDesk } from './desk.ts';
 import { machine, quantile } from './machine.ts';
 import { fillOrders } from './many-orders.ts';
 
-// What a person waits for at the list of a million orders, in Chromium: how long until it is seen, and for how long
-// the page answered to nothing or showed no new picture meanwhile.
+// Benchmarks the portal's list of a million orders in Chromium: time until results are visible, the longest
+// main-thread task and the longest gap between frames.
 
 const { values } = parseArgs({
   options: {
@@ -25,7 +25,7 @@ if (values.help) {
 
 type Seen = { loadedMs: number; taskMs: number; frameMs: number; scriptBytes: number };
 
-/** Runs in the page, from its beginning. */
+/** Init script that records long tasks, frame gaps and load time in the page. */
 const watch = `
   window.seen = { loadedMs: 0, taskMs: 0, frameMs: 0 };
   new PerformanceObserver((list) => {
@@ -58,7 +58,7 @@ await using desk = await openDesk({ home: values.home });
 await fillOrders(desk.db, { orders: Number(values.orders), companies: 60_000 });
 const browser = await openChromium();
 try {
-  // The portal's policy would not let the figures be read.
+  // The portal's Content-Security-Policy would block the script that reads the measurements.
   const look = { locale: 'pt-BR', viewport: { width: 1_440, height: 900 }, bypassCSP: true };
   const list = `${desk.url}/portal/ordens`;
   const first = await browser.newContext(look);
@@ -74,7 +74,7 @@ try {
   const add = (name: string, one: Taken): unknown => taken.set(name, [...(taken.get(name) ?? []), one]);
   let scriptBytes = 0;
   for (let time = 0; time < Number(values.times); time++) {
-    // Nothing is in its cache.
+    // A new context starts with an empty browser cache.
     const context = await browser.newContext({ ...look, storageState });
     const page = await context.newPage();
     await page.addInitScript(watch);

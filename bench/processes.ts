@@ -74,14 +74,14 @@ export const postmasterPid = async (db: Db): Promise<number> => {
 
 export type Measured = {
   readonly seconds: number;
-  /** Of the process and its threads. */
+  /** CPU seconds of the process, including its threads. */
   readonly cpuSeconds: number;
   readonly peakMb: number;
   readonly stdout: string;
   readonly ended: boolean;
 };
 
-/** CPU seconds of the children that have ended: fields 16 and 17 of proc(5). Zero where this is no Linux. */
+/** Returns the CPU seconds of exited children (fields 16 and 17 of proc(5)), or zero outside Linux. */
 const endedChildrenCpu = (): number => {
   try {
     const text = readFileSync('/proc/self/stat', 'utf8');
@@ -92,7 +92,7 @@ const endedChildrenCpu = (): number => {
   }
 };
 
-/** Wall time of a whole process from its start to its end, and the most memory that it held. */
+/** Runs a command and returns its wall time, CPU time, peak memory and output. */
 export const measure = async (
   command: string,
   args: string[],
@@ -111,7 +111,7 @@ export const measure = async (
       const status = readFileSync(`/proc/${child.pid}/status`, 'utf8');
       peakMb = Math.max(peakMb, Number(/VmHWM:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1000);
     } catch {
-      // It ended between two looks, or this is no Linux.
+      // The process exited between two polls, or this is not Linux.
     }
   }, 20);
   const cap = setTimeout(() => child.kill('SIGKILL'), capSeconds * 1_000);

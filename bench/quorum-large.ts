@@ -5,7 +5,7 @@ import type { LargeCase } from '../test/quorum/large-case.ts';
 import { largeCase } from '../test/quorum/large-case.ts';
 import { newRandom } from '../test/quorum/random.ts';
 
-/** The cases with many people, each with the bounds that the contract sets for it, where it does. */
+/** Cases with many people, each with the contract's time and memory limits, if it has any. */
 export const largeCases: Readonly<Record<string, { shape: LargeCase; maxMs?: number; maxMb?: number }>> = {
   '60 people, 6 groups, 1 alternative': { shape: { people: 60, groups: 6, signed: 3 }, maxMs: 50 },
   '60 people, 6 groups, 4 alternatives': {
@@ -51,17 +51,17 @@ export const largeCases: Readonly<Record<string, { shape: LargeCase; maxMs?: num
 };
 
 export type Measured = {
-  /** The first decision of the process, before anything is compiled; and the best of three more. */
+  /** Milliseconds of the first decision, before JIT warm-up. `bestMs` is the best of the later ones. */
   firstMs: number;
   bestMs: number;
-  /** From text to text, reading and hashing included. */
+  /** Milliseconds from JSON input to JSON output, including parsing and hashing. */
   textMs: number;
-  /** The most memory held, above what the process held before it read the case. */
+  /** Growth of peak memory since before the case was parsed, in MB. */
   memoryMb: number;
   outcome: string;
 };
 
-/** Decides one of the large cases in this process, which must be a new one for its memory to mean anything. */
+/** Measures one large case. The memory figure is valid only in a fresh process. */
 export const measureLarge = (name: string): Measured => {
   const found = largeCases[name];
   if (!found) throw new Error(`expected the name of a large case, found "${name}"`);
@@ -89,7 +89,10 @@ export const measureLarge = (name: string): Measured => {
   };
 };
 
-/** Hard random cases: one group after the other with pairs until hardly anyone fits. */
+/**
+ * Decides 40 hard random cases with many incompatible pairs. Returns the worst time and the count of each
+ * verdict.
+ */
 export const measureHard = (): { worstMs: number; verdicts: Record<string, number> } => {
   const verdicts: Record<string, number> = {};
   let worstMs = 0;

@@ -5,9 +5,9 @@ import { decide } from '../src/quorum/quorum.ts';
 import { alternatives, bands, typicalCase } from './quorum-typical.ts';
 
 /**
- * General rule engines, given the rules of the typical case and its facts. They cannot count different people
- * or name who may sign, so they get the number of eligible people of each group ready made, outside what is
- * measured, and answer yes or no: less work for less of an answer.
+ * A general-purpose rule engine loaded with the typical case. These engines cannot count distinct people or
+ * list who may sign, so each group's number of eligible people is precomputed outside the measurement, and
+ * they return only yes or no.
  */
 export type Peer = { name: string; decide: () => boolean | Promise<boolean> };
 
@@ -30,7 +30,7 @@ const facts = () => {
   return { power, channel, amount: amountCents ?? 0, counts, hasP05: eligible.has('p05') };
 };
 
-/** Each alternative of each band, as the bounds that a peer compares. */
+/** One policy per amount band and alternative, as numeric bounds for the other rule engines. */
 const policies = bands.flatMap(({ minCents, maxCents }) =>
   alternatives.map((alternative) => ({
     min: minCents,

@@ -12,7 +12,7 @@ export const bands = [
   { minCents: 20_000_000, maxCents: null },
 ];
 
-/** What each alternative of a band asks for, by group. */
+/** The alternatives of each band: the minimum number of signers per group. */
 export const alternatives = [
   { id: 'a1', mins: { A: 1, B: 1 } },
   { id: 'a2', mins: { A: 2 } },

@@ -23,7 +23,7 @@ const { values } = parseArgs({
     orders: { type: 'string', default: '10000000' },
     runs: { type: 'string', default: '7' },
     'export-runs': { type: 'string', default: '1' },
-    /** `interactive`: small reports by key. `exports`: large files, beside DuckDB's COPY. */
+    /** `interactive` times small reports by key. `exports` compares large files with DuckDB's COPY. */
     parts: { type: 'string', default: 'interactive,exports' },
     formats: { type: 'string', default: 'csv,ndjson,json,parquet,xlsx,pdf' },
   },
@@ -34,7 +34,8 @@ await mkdir(home, { recursive: true });
 const folder = await mkdtemp(join(tmpdir(), 'lastro-bench-reports-'));
 const postgres = await startEmbeddedPostgres({ home });
 const pool = openPool({ url: postgres.url, max: 4 });
-// Only the catalog is needed, and the data outlives migrations that are not released yet.
+// Migrate only a new database. Only the catalog is needed, so the data stays usable when unreleased
+// migrations change.
 const { rows: catalog } = await pool.query("SELECT to_regclass('iceberg_tables') AS found");
 if (catalog[0]?.found === null) await migrate(pool);
 const store = await openDirectoryStore(join(home, 'store'));
@@ -76,7 +77,7 @@ const report = (input: object): Promise<Measured> => {
   );
 };
 
-/** Memory of this process from now on: its high-water mark is set back where Linux lets us. */
+/** Resets this process's peak memory, if Linux allows it, and returns a function that reads the peak. */
 const peak = async (): Promise<() => Promise<string>> => {
   const { writeFile } = await import('node:fs/promises');
   await writeFile('/proc/self/clear_refs', '5').catch(() => {});
@@ -93,7 +94,7 @@ const line = (name: string, { seconds, cpu, rows, bytes }: Measured, rest = ''):
   );
 };
 
-/** An order in the middle of the archive, for what one asks about. */
+/** Returns an order from the middle of the archive, to supply report parameters. */
 const someOrder = async () => {
   const filter: Predicate = [
     { column: 'area_id', op: '=', value: 'ARE05' },
@@ -155,7 +156,9 @@ const interactive = async (): Promise<void> => {
   }
 };
 
-/** The same columns of the same rows by DuckDB's COPY alone: no masks, no count, no hash. */
+/**
+ * Measures the lower bound: DuckDB's COPY of the same rows and columns, without masking, counting or hashing.
+ */
 const floor = (format: string, filter: Predicate, options = ''): Promise<Measured> =>
   measure(() =>
     raw(filter, async (connection, relation) => {
@@ -176,7 +179,7 @@ const floor = (format: string, filter: Predicate, options = ''): Promise<Measure
     }),
   );
 
-/** A period of the largest area with about so many orders. */
+/** Returns a period of the largest area that has about a million orders. */
 const exportsOf = async (): Promise<{ parameters: object; filter: Predicate; to: string }> => {
   const filter: Predicate = [{ column: 'area_id', op: '=', value: 'ARE01' }];
   const to = await raw(filter, async (connection, relation) => {
@@ -199,7 +202,7 @@ const exports = async (): Promise<void> => {
     const runs: Measured[] = [];
     const floors: Measured[] = [];
     const memory = await peak();
-    // A PDF has a limit of 20,000 rows: some days of the same area.
+    // A PDF is limited to 20,000 rows, so it covers only a few days of the same area.
     const period = format === 'pdf' ? { from: '2026-05-01T00:00:00Z', to: '2026-05-09T00:00:00Z' } : { to };
     for (let run = 0; run < Number(values['export-runs']); run++) {
       if (['csv', 'ndjson', 'parquet'].includes(format)) floors.push(await floor(format, filter));
@@ -211,7 +214,7 @@ const exports = async (): Promise<void> => {
     else {
       const least = median(floors);
       line(`export, ${format}: COPY alone`, least);
-      // Ours is written at this level; DuckDB's own choice is slower and came out larger.
+      // Lastro uses compression level 1. DuckDB's default level is slower and produced a larger file.
       if (format === 'parquet')
         line('export, parquet: COPY alone, at level 1', await floor(format, filter, ', COMPRESSION_LEVEL 1'));
       line(

@@ -82,7 +82,7 @@ const makeRepository = (scope: Construct, { account, region, peer, isStandby, ve
   new ecr.Repository(scope, 'Images', {
     repositoryName: 'lastro',
     imageScanOnPush: true,
-    // A tested version cannot be replaced.
+    // Immutable tags prevent a tested version from being replaced.
     imageTagMutability: ecr.TagMutability.IMMUTABLE,
     encryption: ecr.RepositoryEncryption.KMS,
     lifecycleRules: [{ maxImageCount: 50 }],

@@ -45,7 +45,7 @@ export const closedBucket = (key: kms.IKey, logs: s3.IBucket): s3.BucketProps =>
 const days = (count: number | null): Duration | undefined =>
   count === null ? undefined : Duration.days(count);
 
-/** The description's lifecycle rules in CDK's terms. */
+/** Converts the deployment description's lifecycle rules to CDK rules. */
 export const lifecycleRules = (rules: readonly LifecycleRule[]): s3.LifecycleRule[] =>
   rules.map((rule) => ({
     id: rule.id,

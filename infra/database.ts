@@ -30,10 +30,10 @@ export const makeDatabase = (
   const { name, owner: username, backup_keep_days } = deployment.database;
   const database = new rds.DatabaseCluster(scope, 'Database', {
     clusterIdentifier: databaseName,
-    // The version of the embedded PostgreSQL, on which the tests run.
+    // Matches the version of the embedded PostgreSQL, on which the tests run.
     engine: rds.DatabaseClusterEngine.auroraPostgres({ version: rds.AuroraPostgresEngineVersion.VER_18_4 }),
     writer: rds.ClusterInstance.serverlessV2('writer', { enablePerformanceInsights: true }),
-    // Scales with the writer, so that it can take over at once.
+    // The reader scales with the writer, so that it can take over at once.
     readers: [
       rds.ClusterInstance.serverlessV2('standby', { scaleWithWriter: true, enablePerformanceInsights: true }),
     ],
@@ -55,7 +55,7 @@ export const makeDatabase = (
     storageEncryptionKey: key,
     iamAuthentication: true,
     monitoringInterval: Duration.minutes(1),
-    // For creating the processes' role, before anything else can reach the database.
+    // The Data API is used to create the processes' role, before anything else can reach the database.
     enableDataApi: !isStandby,
     backup: { retention: Duration.days(backup_keep_days) },
     deletionProtection: true,
@@ -77,7 +77,10 @@ export const makeDatabase = (
   return { database, owner };
 };
 
-/** The Data API takes one statement per call. */
+/**
+ * Outputs the shell command that creates the database role. It loops because the Data API takes one statement
+ * per call.
+ */
 const outputBootstrap = (scope: Construct, database: rds.DatabaseCluster, owner: secrets.ISecret): void => {
   const { name, bootstrap_sql } = deployment.database;
   new CfnOutput(scope, 'CreateRole', {

@@ -11,7 +11,7 @@ import { makeMetrics } from './metrics.ts';
 import { makeName } from './regions.ts';
 import { makeServices } from './services.ts';
 
-/** The stack that each release replaces. Returns the workers' role. */
+/** Creates the stack that each release replaces. Returns the workers' role. */
 export const makeDesk = (
   scope: Construct,
   { here, data, cluster, alerts }: { here: Here; data: Data; cluster: ecs.ICluster; alerts: sns.ITopic },

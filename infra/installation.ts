@@ -17,7 +17,7 @@ export type TaskSize = {
   readonly memoryMiB: number;
 };
 
-/** `node costs.ts` prints the cost of each. */
+/** Preset sizes. `node costs.ts` prints the cost of each. */
 export const sizes = {
   small: {
     natGateways: 1,
@@ -42,7 +42,10 @@ export const sizes = {
 /** What differs between the regions of an installation. */
 export type Place = {
   readonly region: string;
-  /** Named explicitly: CDK would look them up at AWS, and use `dummy1a` without an account. */
+  /**
+   * Availability zones. They are explicit because CDK would look them up at AWS, and use `dummy1a` without an
+   * account.
+   */
   readonly zones: readonly string[];
   /** The VPC's CIDR block. It must not overlap the bank's networks or the other region's. */
   readonly network: string;
@@ -70,11 +73,11 @@ export type Installation = Place & {
   readonly settings: Readonly<Record<string, string>>;
   /** The e-mail address for security findings, budget alerts and outages that Lastro cannot report itself. */
   readonly alertsTo: string;
-  /** US dollars per month. */
+  /** The budget, in US dollars per month. */
   readonly budget: number;
   /** For each area, the event bus that gets its results and the role that reads its rows of the lake. */
   readonly areas: Readonly<Record<string, { readonly bus: string; readonly reader: string }>>;
-  /** For the stack `LastroSharing`. */
+  /** Options of the `LastroSharing` stack. */
   readonly lake?: {
     /** Principals that become data lake administrators. One of them runs the opt-in commands. */
     readonly admins?: readonly string[];

@@ -7,7 +7,7 @@ import type { Here } from './installation.ts';
 
 export const keyAlias = 'alias/lastro';
 
-/** The key of another region, which must already exist. */
+/** Returns the ARN of the KMS key in another region. The key must already exist. */
 export const keyIn = (region: string, account: string): string =>
   `arn:aws:kms:${region}:${account}:${keyAlias}`;
 

@@ -49,7 +49,10 @@ export const makeSharing = async (
     shareWith(stack, { area, reader, granted: grantedTo(area) });
 };
 
-/** Only a data lake administrator may create filters and grants, and IAM administrators are none by default. */
+/**
+ * Registers the data lake administrators. Only they may create filters and grants, and IAM administrators are
+ * not among them by default.
+ */
 const makeAdmins = (stack: Stack, { account, region, lake }: Here): CfnResource => {
   const deployer = `arn:${stack.partition}:iam::${account}:role/cdk-${DefaultStackSynthesizer.DEFAULT_QUALIFIER}-cfn-exec-role-${account}-${region}`;
   const settings = new lakeformation.CfnDataLakeSettings(stack, 'Admins', {

@@ -14,7 +14,7 @@ export const makeWorkgroup = (
   new athena.CfnWorkGroup(scope, 'Sql', {
     name: workgroup,
     workGroupConfiguration: {
-      // If enforced, it would also override the output location of reports.
+      // An enforced workgroup configuration would also override the output location of reports.
       enforceWorkGroupConfiguration: false,
       publishCloudWatchMetricsEnabled: true,
       // One terabyte, about five dollars.

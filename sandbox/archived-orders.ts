@@ -15,19 +15,19 @@ import { orderKeysSql, ordersSql, type SyntheticOrderOptions } from './synthetic
 
 export type ArchivedOrdersOptions = Pick<SyntheticOrderOptions, 'count'> &
   Partial<SyntheticOrderOptions> & {
-    /** Default 24, up to and with `lastMonth`. */
+    /** Number of months, up to and including `lastMonth`. Default: 24. */
     readonly months?: number;
-    /** `2026-10`. */
+    /** The last month to generate. Default: `2026-10`. */
     readonly lastMonth?: string;
     readonly signal?: AbortSignal;
     readonly onProgress?: (done: { orders: number; of: number }) => void;
   };
 
 /**
- * Fills the archive with made-up orders: DuckDB makes them and writes one file for each month and area, some months at
- * the same time. The same options give the same orders (with the same version of DuckDB, whose hash picks the values);
- * only where the files lie differs. All of it is one commit, under an id of the options: what was killed before left
- * nothing but files without a table, and what was done before is not done again (`orders` is 0).
+ * Fills the archive with synthetic orders. DuckDB writes one file per month and area, several months in
+ * parallel. The same options give the same orders on the same DuckDB version, whose hash picks the values;
+ * only file paths differ. There is one commit, with an id derived from the options: a killed run leaves only
+ * orphan files, and a repeated run adds nothing (`orders` is 0).
  */
 export const makeArchivedOrders = async (
   deps: Omit<FencedDeps, 'fence'>,
@@ -66,7 +66,9 @@ type Months = Required<Pick<ArchivedOrdersOptions, 'signal' | 'onProgress'>> & {
   readonly months: readonly string[];
 };
 
-/** As many months at once as there are processors: a month's file is too small to keep more than one of them busy. */
+/**
+ * Writes one month per CPU concurrently, because a month's file is too small to keep more than one CPU busy.
+ */
 const writeMonths = async (
   { lake, session }: WriterDeps,
   archive: Table,
@@ -87,7 +89,7 @@ const writeMonths = async (
       onProgress({ orders, of: made.count });
       return files;
     } catch (error) {
-      // The other months end before the session is closed under them.
+      // Abort instead of throwing, so that the other months stop before the session is closed.
       failed.abort(error);
       return [];
     } finally {
@@ -107,8 +109,8 @@ type Part = {
 };
 
 /**
- * One file for each area. Only the keys are sorted, and the whole rows are made from them while they are written:
- * sorting a thousand bytes a row takes longer than making them.
+ * Writes a month's orders, one file per area. Only the keys are sorted, and full rows are generated during
+ * the write, because sorting 1 KB rows is slower than generating them.
  */
 const writeMonth = async (
   deps: WriterDeps,
@@ -124,7 +126,7 @@ const writeMonth = async (
   for (const { area_id: area } of areas) {
     signal.throwIfAborted();
     const keys = `(SELECT * FROM sandbox_keys WHERE area_id = ${quoteText(String(area))} ORDER BY cliente_requisitante_id, data_criacao)`;
-    // Small groups, so that one client's rows are little to read.
+    // Small row groups keep reads of one client's rows cheap.
     await connection.run(
       `COPY (${await projectToTable(connection, archive, `(${ordersSql(made, keys)})`)}) TO ${quoteText(file)} (${copyOptions(archive, { rowGroupSize: 20_480 })})`,
     );

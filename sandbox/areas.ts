@@ -1,11 +1,11 @@
-/** The areas and domains that the sandbox knows, as the parametrizador and the domain service tell them. */
+/** The sandbox's areas and domains, in the format of the parametrizador and the domain service. */
 
 const creditPowers = [
   { poder: 'sign_credit_contract', consulta_poderes: true, garantia: 'fianca' },
   { poder: 'issue_credit_note', consulta_poderes: true, garantia: 'aval' },
   { poder: 'sign_guarantee', consulta_poderes: true },
   { poder: 'release_collateral', consulta_poderes: true },
-  // The area trusts what the request declares for this one: no powers are consulted.
+  // For this power the area trusts the request's declaration and does not query the powers service.
   { poder: 'sign_receipt_term', consulta_poderes: false },
 ];
 
@@ -35,9 +35,9 @@ const credit = {
 };
 
 /**
- * `CRD01` has all the demo cases. `CRD02` is its neighbour, with a signing deadline of 30 days; `CAM01` allows less;
- * `CTA01` needs no value and no product; `TST01` gives up what stays undetermined after two seconds;
- * `ENC01` is closed.
+ * `CRD01` has all the demo cases. `CRD02` is similar, with a 30-day signing deadline. `CAM01` is more
+ * restrictive. `CTA01` needs no amount or product. `TST01` times out undetermined orders after two seconds.
+ * `ENC01` is inactive.
  */
 export const areas: readonly (Omit<typeof credit, 'produto' | 'email_recusas'> & {
   produto: string | null;

@@ -3,9 +3,9 @@ import { type SandboxTarget, sandboxTargets } from './faults.ts';
 type Count = { requests: number; health: number; spoiled: number };
 
 export type Calls = {
-  /** `spoiled`: a fault took the answer. */
+  /** Increments a counter. `spoiled` counts responses that an injected fault replaced. */
   count(partner: SandboxTarget, what: keyof Count): void;
-  /** Requests about one company, to see whether a retry asked again. */
+  /** Counts a request about one company, so that tests can see whether a retry repeated it. */
   countCompany(partner: SandboxTarget, company: string): void;
   snapshot(company?: string): {
     partners: Record<SandboxTarget, Count>;
@@ -17,7 +17,7 @@ export type Calls = {
 const eachPartner = <T>(make: (partner: SandboxTarget) => T): Record<SandboxTarget, T> =>
   Object.fromEntries(sandboxTargets.map((partner) => [partner, make(partner)])) as Record<SandboxTarget, T>;
 
-/** Counts what the partners were asked, for tests that must know how often. */
+/** Creates per-partner request counters for tests. */
 export const createCalls = (): Calls => {
   let counts = eachPartner(() => ({ requests: 0, health: 0, spoiled: 0 }));
   let companies = new Map<string, number>();

@@ -39,7 +39,7 @@ type Request = {
   guarantors?: { type: string; document: string }[];
 };
 
-/** The decision about one company as the issue of the order desk tells it, from the partners' answers alone. */
+/** Decides one company directly from the partners' responses, without the order desk. */
 const decideCompany = async (company: string, request: Request): Promise<QuorumOutput> => {
   const { power, platform } = request;
   const powers = (await partners.powers({ company, power }, call)).value;
@@ -85,7 +85,10 @@ const decideAll = (request: Request): Promise<QuorumOutput[]> =>
       .map(({ document }) => decideCompany(document, request)),
   );
 
-/** People who sign for themselves are decided by the desk's own rules: src/orders/branches.pg.test.ts has them. */
+/**
+ * Returns whether the case is decided from a company's powers. src/orders/branches.pg.test.ts covers the
+ * other cases.
+ */
 const consulted = (request: SandboxRequest): boolean =>
   request.signing === undefined &&
   request.signers === undefined &&

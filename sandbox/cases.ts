@@ -23,7 +23,7 @@ const openCases = () => {
   };
   const company = (key: string): Party => ({ type: 'company', document: demo(key).company.cnpj });
   const order = (key: string, change?: SandboxRequest): SandboxRequest => requestOf(company(key), change);
-  /** Makes cases of demo companies that end alike. */
+  /** Returns a factory for demo company cases with the given expected outcome. */
   const ending =
     (expect: Expectation) =>
     (name: string, key: string, change?: SandboxRequest): SandboxCase => ({
@@ -194,7 +194,9 @@ const invalidCases = ({ ending }: Cases): SandboxCase[] => {
   ];
 };
 
-/** One ready request for every branch of an order's way, with what it must end as; all for area `CRD01`. */
+/**
+ * Returns a sample request and its expected outcome for every branch of the order flow, all in area `CRD01`.
+ */
 export const sandboxCases = (): SandboxCase[] => {
   const cases = openCases();
   return [
@@ -208,7 +210,9 @@ export const sandboxCases = (): SandboxCase[] => {
   ];
 };
 
-/** Requests that no rule can decide: they wait for a reviewer, or for a partner's better answer. */
+/**
+ * Returns the requests that no rule can decide. They wait for a reviewer or for a usable partner response.
+ */
 export const undeterminedCases = (): UndeterminedCase[] => {
   const { order } = openCases();
   const review = (name: string, key: string): UndeterminedCase => ({

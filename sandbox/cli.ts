@@ -31,7 +31,10 @@ Examples:
 
 const line = (context: CliContext, text: string): Promise<void> => write(context.stdout, `${text}\n`);
 
-/** Asks the running sandbox. @throws ExpectedError where none runs, or it refuses. */
+/**
+ * Sends a request to the running sandbox.
+ * @throws ExpectedError if the sandbox is unreachable or rejects the request
+ */
 const ask = async (context: CliContext, method: string, path: string, body?: unknown): Promise<unknown> => {
   const url = `${sandboxAddress(context)}${path}`;
   const response = await fetch(url, {
@@ -124,7 +127,7 @@ const registerFaults = (sandbox: Command, context: CliContext): void => {
     });
 };
 
-/** `lastro sandbox …`: what the stand-ins hold, and how to break them. */
+/** Registers `lastro sandbox`, whose commands inspect the stand-ins, generate data and inject faults. */
 export const register: RegisterCommands = (program, context) => {
   const sandbox = program
     .command('sandbox')

@@ -1,4 +1,4 @@
-/** What the bank's systems hold of a company, in the words of their own interfaces. */
+/** Company records, with the field names of the partners' APIs. */
 
 export type Reservation = {
   tipo: string;
@@ -62,7 +62,7 @@ export type Company = {
   representantes: Representative[];
   grupos: Group[];
   regras: Rule[];
-  /** null: the registry does not know the company. */
+  /** The company's operators, or null if the registry does not know the company. */
   operadores: Operator[] | null;
   fontes_indisponiveis?: ('grupos' | 'regras')[];
 };

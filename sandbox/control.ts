@@ -27,12 +27,12 @@ type Asked = {
   headers: Record<string, unknown>;
 };
 
-/** `part`: what the path names. */
+/** A route handler. `part` is the path's captured segment. */
 type Answer = (deps: ControlDeps, asked: Asked, part: string) => HttpResponse;
 
 const done: HttpResponse = { status: 204, body: '' };
 
-/** Answers nothing but that it is done. */
+/** Returns a handler that runs `work` and responds with 204. */
 const doing =
   (work: (deps: ControlDeps, part: string) => void): Answer =>
   (deps, _, part) => {

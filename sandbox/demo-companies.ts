@@ -1,7 +1,7 @@
 import type { Combination, Reservation, Rule } from './company.ts';
 import { buildDemo, type Demo, type DemoCompany, power } from './demo-company.ts';
 
-/** Rules default to "one of group A signs", groups to one group A of everybody. */
+/** Demo company definitions by key. By default, everybody is in group A and one member of A signs. */
 type Written = Record<string, Omit<Demo, 'key' | 'rules'> & Partial<Pick<Demo, 'rules'>>>;
 
 const requires = (...needs: [group: string, minimum: number | 'todos' | 'maioria'][]): Combination => ({
@@ -272,7 +272,7 @@ const uncertain: Written = {
   },
 };
 
-// New ones go last: the documents of those before depend on their place.
+// Append new companies at the end, because each company's documents depend on its position.
 const later: Written = {
   extended_term: {
     name: 'Seguradora Porto Sereno S.A.',
@@ -295,7 +295,9 @@ const later: Written = {
   },
 };
 
-/** The named companies, one for each branch of an order's way; `cases.ts` holds the requests for them. */
+/**
+ * Returns the named companies, one for each branch of the order flow. `cases.ts` has the requests for them.
+ */
 export const demoCompanies = (): ReadonlyMap<string, DemoCompany> =>
   new Map(
     Object.entries({ ...permitting, ...refusing, ...uncertain, ...later }).map(([key, demo], index) => [

@@ -2,7 +2,7 @@ import type { Account, Combination, Company, Group, Operator, Person, Reservatio
 import { cnpjOf, cpfOf } from './documents.ts';
 import { mailbox } from './names.ts';
 
-/** What a demo person may do in the bankline, in one word each. */
+/** A demo person's access to the bankline platform. */
 export type Access =
   | 'transact'
   | 'read_only'
@@ -17,13 +17,13 @@ type Member = {
   access?: Access;
 };
 
-/** A demo company as it is written down; `buildDemo` makes the records of it. */
+/** The definition of a demo company, from which `buildDemo` creates its records. */
 export type Demo = {
   key: string;
   name: string;
-  /** Twelve characters of the CNPJ; default a number of its own. */
+  /** The first twelve characters of the CNPJ. Default: derived from the company's position. */
   cnpjBase?: string;
-  /** By a name of their own; a text: what the person is called. */
+  /** Members by key. A string value is shorthand for the person's name. */
   members: Record<string, Member | string>;
   /** Groups by id: keys of members, or memberships with dates. */
   groups?: Record<
@@ -31,7 +31,7 @@ export type Demo = {
     (string | { who: string; desde?: string; ate?: string; prorrogacao?: 'em_vigor' | 'a_confirmar' })[]
   >;
   rules: (Partial<Rule> & { combinacoes?: Combination[] })[];
-  /** false: the registry does not know the company. */
+  /** False if the registry does not know the company. */
   registered?: boolean;
   unavailable?: Company['fontes_indisponiveis'];
 };
@@ -40,7 +40,10 @@ export type DemoCompany = {
   key: string;
   company: Company;
   people: Person[];
-  /** CPF of a member. @throws Error on a key that is not one. */
+  /**
+   * Returns a member's CPF.
+   * @throws Error for an unknown member key
+   */
   cpf(member: string): string;
 };
 
@@ -67,13 +70,13 @@ const operatorFor = (cpf: string, access: Access, cnpj: string): Operator[] =>
     ? []
     : [{ cpf, situacao: access === 'inactive' ? 'inativo' : 'ativo', contas: accountsFor(access, cnpj) }];
 
-/** What the company calls a group. The keys of the members say what they are. */
+/** Returns a group's display name, inferred from its id and the members' keys. */
 const groupName = (id: string, members: readonly string[]): string => {
   if (id !== 'A' || members.every((member) => member.startsWith('procurador'))) return 'Procuradores';
   return members.every((member) => /^(soci|dono|irma)/.test(member)) ? 'Sócios' : 'Diretoria';
 };
 
-/** Demo people have CPFs from 9xx.xxx.xxx on: a block of a hundred for each company. */
+/** Builds a demo company's records. CPFs start at 900.000.000, with a block of 100 per company. */
 export const buildDemo = (demo: Demo, index: number): DemoCompany => {
   const cnpj = cnpjOf(demo.cnpjBase ?? `7${String(index + 1).padStart(7, '0')}0001`);
   const cpfs = new Map(
@@ -113,7 +116,7 @@ export const buildDemo = (demo: Demo, index: number): DemoCompany => {
         ),
       }),
     ),
-    // A demo company gives a guarantee under the rules by which it borrows.
+    // A demo company's rules for credit contracts also apply to guarantees.
     regras: demo.rules
       .map((rule, place) => completeRule(rule, place, cpf))
       .flatMap((rule) => (rule.poder === power ? [rule, { ...rule, poder: 'sign_guarantee' }] : [rule])),

@@ -1,15 +1,18 @@
 import { demoCompanies } from './demo-companies.ts';
 
-/** Somebody who may sign in at the sandbox's issuer. There are no passwords: loopback only. */
+/**
+ * A user who can sign in at the sandbox's issuer. There are no passwords, because it listens only on
+ * loopback.
+ */
 export type DemoPerson = {
   /** The subject of their tokens. */
   readonly id: string;
   readonly name: string;
-  /** Who they are, in words, for the page where one is chosen. */
+  /** A description shown on the sign-in page. */
   readonly about: string;
   readonly scopes: readonly string[];
   readonly areas: readonly string[];
-  /** Documents of the bank's clients whom they speak for. */
+  /** CPFs or CNPJs of the bank's customers that the user represents. */
   readonly clients: readonly string[];
 };
 
@@ -24,7 +27,7 @@ const operator = [
   'consorcios:read',
 ];
 
-/** One for each way of using the portal; two who may review, since who created an order may not. */
+/** One user per portal role. Two can review, because an order's creator may not review it. */
 export const demoPeople: readonly DemoPerson[] = [
   {
     id: 'ana.operadora',

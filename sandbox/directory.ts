@@ -5,9 +5,9 @@ import { type CivilStatus, naturalPersons } from './natural-persons.ts';
 
 export type Directory = {
   company(cnpj: string): Company | undefined;
-  /** `civil`: where more is known than the usual. */
+  /** Looks up a person. `civil` is present if the person has a specific civil status. */
   person(cpf: string): (Person & { civil?: CivilStatus }) | undefined;
-  /** `demo` names the demo companies' branch. */
+  /** Lists all companies. `demo` is a demo company's key, or null for a generated company. */
   list(): { cnpj: string; nome: string; demo: string | null; representantes: number }[];
 };
 

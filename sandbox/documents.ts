@@ -10,14 +10,15 @@ const checkDigit = (values: readonly number[], highestWeight: number): number =>
 };
 
 const complete = (base: string, highestWeight: number): string => {
-  // A letter counts as its ASCII code less 48 (Receita Federal, alphanumeric CNPJ of 2026); digits as themselves.
+  // A letter's value is its ASCII code minus 48 (Receita Federal, alphanumeric CNPJ of 2026). Digits keep
+  // their value.
   const values = [...base].map((character) => character.charCodeAt(0) - 48);
   const first = checkDigit(values, highestWeight);
   return `${base}${first}${checkDigit([...values, first], highestWeight)}`;
 };
 
-/** A valid CPF of a number below 10^9. */
+/** Returns a valid CPF by appending check digits to a number below 10^9. */
 export const cpfOf = (number: number): string => complete(String(number).padStart(9, '0'), 11);
 
-/** A valid CNPJ of twelve characters, digits or upper-case letters. */
+/** Returns a valid CNPJ by appending check digits to twelve digits or upper-case letters. */
 export const cnpjOf = (base: string): string => complete(base, 9);

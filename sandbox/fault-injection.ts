@@ -18,13 +18,13 @@ type JsonRecord = Record<string, unknown>;
 const isRecord = (value: unknown): value is JsonRecord =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !isLosslessNumber(value);
 
-/** The list that the answer is about: itself, or its first member that is one. */
+/** Returns a body's list of records: the body itself, or its first array property. */
 const listIn = (body: unknown): unknown[] | undefined => {
   if (Array.isArray(body)) return body;
   return isRecord(body) ? Object.values(body).find((value) => Array.isArray(value)) : undefined;
 };
 
-/** Changes every record of an answer and leaves the rest as it was, digit by digit. */
+/** Applies `change` to every record of a response. Other values keep their exact digits. */
 const ofRecords = (answer: HttpResponse, change: (record: JsonRecord) => void): HttpResponse => {
   const body = parse(answer.body);
   for (const record of listIn(body) ?? [body]) if (isRecord(record)) change(record);
@@ -39,7 +39,9 @@ const withoutRecords = (answer: HttpResponse): HttpResponse => {
 
 const lastField = (record: JsonRecord): string | undefined => Object.keys(record).at(-1);
 
-/** A number as text, a number in text as a number, and anything else inside an object. */
+/**
+ * Changes a value's type: a number to a string, a numeric string to a number, and anything else to an object.
+ */
 const ofAnotherType = (value: unknown): unknown => {
   if (isLosslessNumber(value)) return value.toString();
   const isNumeric = typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value);
@@ -52,7 +54,7 @@ const cutConnection = (response: ServerResponse): void => {
 
 const page = '<!doctype html><html><body><h1>Manutenção programada</h1></body></html>';
 
-/** How each fault spoils an answer. `answer` does the work, for those in which it is done. */
+/** The handler for each fault kind. Faults that still process the request call `answer`. */
 const spoilers: Record<
   SpoilingKind,
   (response: ServerResponse, fault: Fault, answer: () => HttpResponse) => void
@@ -61,7 +63,7 @@ const spoilers: Record<
     sendResponse(response, json(status, { codigo: 'INDISPONIVEL', mensagem: 'Serviço indisponível.' })),
   throttle: (response, { retryAfterSeconds }) =>
     sendResponse(response, json(429, { codigo: 'LIMITE' }, { 'retry-after': String(retryAfterSeconds) })),
-  // Nothing is sent: the connection stays open until the other side gives up.
+  // Send nothing, so that the connection stays open until the client times out.
   timeout: () => {},
   reset: cutConnection,
   outage: cutConnection,
@@ -127,7 +129,7 @@ export const respondWithFaults = (
     ? spoilers[fault.kind](response, fault, answer)
     : sendResponse(response, answer());
 
-/** The header `X-Sandbox-Fault`, which spoils a single request, with the usual figures. */
+/** Returns the single-request fault named in the `X-Sandbox-Fault` header, with default options. */
 const faultOfHeader = ({ headers }: IncomingMessage): Fault | undefined => {
   const kind = faultKinds.find((one) => one === headers['x-sandbox-fault']);
   return kind && { ...faultSchema.parse({ partner: '*', kind }), id: 0 };
@@ -136,7 +138,7 @@ const faultOfHeader = ({ headers }: IncomingMessage): Fault | undefined => {
 export type FaultInjectionDeps = {
   faults: Faults;
   calls: Calls;
-  /** How long everybody takes to answer. */
+  /** Latency added to every response, in milliseconds. */
   latencyMs: number;
 };
 

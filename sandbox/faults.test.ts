@@ -50,7 +50,7 @@ const open = (change: Partial<PartnersDeps> = {}) => {
   return { partners, metrics, states };
 };
 
-/** For what must come: a busy machine may take its time. */
+/** A generous `waitFor` timeout, for busy machines. */
 const patient = { timeout: 60_000 };
 
 const call = { requestId: 'req-1' };
@@ -180,7 +180,7 @@ describe('the breaker', () => {
     const { partners, metrics, states } = open({
       resilience: { retries: 0, breakAfter: 5, halfOpenAfterMs },
     });
-    /** Up to a fifth later is the partner asked whether it is well. */
+    /** Advances past the half-open delay, which has up to 20% jitter. */
     const pause = () => vi.advanceTimersByTime(halfOpenAfterMs * 1.2);
     vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
     try {

@@ -11,17 +11,26 @@ export const sandboxPartners = [
 ] as const;
 export type SandboxPartner = (typeof sandboxPartners)[number];
 
-/** Everything that can be spoiled: the partners of the desk, and the public APIs of the pipelines. */
+/** The targets of fault injection: the desk's partners and the pipelines' public APIs. */
 export const sandboxTargets = [...sandboxPartners, ...sandboxApis] as const;
 export type SandboxTarget = (typeof sandboxTargets)[number];
 
 /**
- * `latency` answers later · `error` a 5xx · `throttle` 429 with Retry-After · `timeout` never answers ·
- * `reset` cuts the connection before the answer · `lost_answer` does the work, then cuts the connection ·
- * `cut` half a body · `malformed` JSON that does not parse · `wrong_shape` JSON of another kind ·
- * `html` a page with status 200 · `oversized` a body without end in sight · `outage` cuts every connection,
- * health included · `type_change`, `dropped_field`, `added_field` the right answer with one field of every record
- * of another type, gone or new · `empty` success with no records.
+ * The kinds of injected fault:
+ * - `latency`: delays the response
+ * - `error`: a 5xx
+ * - `throttle`: a 429 with Retry-After
+ * - `timeout`: never responds
+ * - `reset`: resets the connection before responding
+ * - `lost_answer`: processes the request, then resets the connection
+ * - `cut`: half a body
+ * - `malformed`: invalid JSON
+ * - `wrong_shape`: JSON with another schema
+ * - `html`: an HTML page with status 200
+ * - `oversized`: an endless body
+ * - `outage`: resets every connection, including health checks
+ * - `type_change`, `dropped_field`, `added_field`: retypes, removes or adds one field in every record
+ * - `empty`: success with no records
  */
 export const faultKinds = [
   'latency',
@@ -46,17 +55,17 @@ export type FaultKind = (typeof faultKinds)[number];
 export const faultSchema = z.strictObject({
   partner: z.enum([...sandboxTargets, '*']),
   kind: z.enum(faultKinds),
-  /** Only requests about this company (CNPJ). */
+  /** Limits the fault to requests about this company (CNPJ). */
   company: z.string().optional(),
-  /** For `latency`. */
+  /** The delay of a `latency` fault, in milliseconds. */
   ms: z.int().min(0).max(600_000).default(1_000),
-  /** For `error`. */
+  /** The HTTP status of an `error` fault. */
   status: z.int().min(500).max(599).default(503),
-  /** For `type_change` and `dropped_field`: the last field where absent. For `added_field`: its name. */
+  /** The field to retype, drop or add. `type_change` and `dropped_field` default to the last field. */
   field: z.string().min(1).optional(),
-  /** For `throttle`. */
+  /** The Retry-After value of a `throttle` fault. */
   retryAfterSeconds: z.int().min(0).default(1),
-  /** How many requests it hits before the partner is well again; absent: until it is taken away. */
+  /** Number of requests to affect. If absent, the fault stays active until it is removed. */
   times: z.int().min(1).optional(),
 });
 
@@ -66,11 +75,11 @@ export type Fault = z.output<typeof faultSchema> & { id: number };
 export type Faults = {
   add(fault: FaultInput): Fault;
   list(): Fault[];
-  /** Without an id: all of them. */
+  /** Removes one fault, or all faults if `id` is omitted. */
   remove(id?: number): void;
-  /** What hits this request: how long to wait, and the one fault that spoils the answer. Uses up `times`. */
+  /** Returns the delay and the first other fault that apply to a request, and decrements their `times`. */
   take(partner: SandboxTarget, company: string | undefined): { waitMs: number; fault: Fault | undefined };
-  /** What hits a health check: what is wrong for every request and for good. Uses up nothing. */
+  /** Returns the fault that applies to a health check: one with no company and no `times` limit. */
   ofHealth(partner: SandboxTarget): Fault | undefined;
 };
 

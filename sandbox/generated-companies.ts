@@ -15,7 +15,7 @@ import { type Random, random } from './random.ts';
 
 const letters = 'ABCDEFGHJKLMNPQRSTUVWXYZ0123456789';
 
-/** Generated CNPJs begin with 4 to 6, the demo companies' with others: the two never meet. */
+/** Generates a CNPJ that starts with 4 to 6, so that it cannot collide with a demo company's. */
 const cnpjFor = (index: number, alphanumeric: boolean, dice: Random): string => {
   const order = String(index).padStart(5, '0');
   if (!alphanumeric) return cnpjOf(`${dice.int(4, 6)}${order}${dice.int(10, 99)}0001`);
@@ -88,7 +88,7 @@ const rulesFor = (dice: Random): Rule[] => {
         poder,
         vigente_de: '2020-01-01',
         vigente_ate: null,
-        // Opening an account has no value, and a rule with a band does not apply to an act without one.
+        // Opening an account has no amount, and a rule with an amount band would not apply to it.
         ...(poder !== 'open_account' && { faixa }),
         combinacoes: combinationsFor(level, dice),
       }),

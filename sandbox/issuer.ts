@@ -24,11 +24,11 @@ import {
   signOutPage,
 } from './sign-in.ts';
 
-/** The `resource` that tokens are for, and what they carry as audience. */
+/** The resource indicator and the audience of issued tokens. */
 const resource = 'urn:lastro:api';
 export const audience = 'lastro';
 
-/** What an area's own systems may ask for. */
+/** The scopes available to an area's systems. */
 export const areaScopes = [
   'orders:read',
   'orders:write',
@@ -40,7 +40,7 @@ export const areaScopes = [
   'models:decide',
 ];
 
-/** What only the bank's people may ask for, on behalf of an area. */
+/** The scopes available to an area's staff, which include those of its systems. */
 export const staffScopes = [
   ...areaScopes,
   'orders:review',
@@ -56,7 +56,7 @@ export const staffScopes = [
   'admin',
 ];
 
-/** A day's work: a token copied from a terminal in the morning still works in the evening. */
+/** The token lifetime: one working day, so that a token copied in the morning still works in the evening. */
 const tokenSeconds = 8 * 3_600;
 
 export type SandboxClient = { id: string; secret: string; areas: string[]; scopes: string[] };
@@ -73,8 +73,8 @@ const areaClient = (id: string): SandboxClient | undefined =>
   );
 
 /**
- * One client for each area's systems, one for its back office, and one for the bank's own people, who see all areas.
- * The secrets are no secrets: loopback only.
+ * One OAuth client for each area's systems, one for its staff, and one for bank-wide staff. The secrets are
+ * public, because the sandbox listens only on loopback.
  */
 export const sandboxClients: readonly SandboxClient[] = [
   ...areas.flatMap(({ area_id }) => clientsOfArea(area_id)),
@@ -95,7 +95,7 @@ const makeSecrets = async (): Promise<Secrets> => {
   return { keys: [key], cookieKeys: [randomBytes(32).toString('hex')] };
 };
 
-/** The keys in the home folder, made once: a token outlives a restart of the sandbox. */
+/** Loads or creates the issuer's keys in the home folder, so that tokens survive a sandbox restart. */
 const loadSecrets = async (home: string): Promise<Secrets> => {
   const file = join(home, 'sandbox-issuer.json');
   try {
@@ -105,7 +105,7 @@ const loadSecrets = async (home: string): Promise<Secrets> => {
   }
   const secrets = await makeSecrets();
   await mkdir(home, { recursive: true });
-  // Renamed into place, so that a crash leaves no half-written keys behind.
+  // Write and rename, so that a crash leaves no partial key file.
   await writeFile(`${file}.new`, JSON.stringify(secrets), { mode: 0o600 });
   await rename(`${file}.new`, file);
   return secrets;
@@ -120,7 +120,10 @@ const oidcClient = ({ id, secret, scopes }: Omit<SandboxClient, 'areas'>) => ({
   scope: scopes.join(' '),
 });
 
-/** The bank's own clients are not listed: any set of documents has one, with an id that follows from it. */
+/**
+ * Resolves a client that is not preregistered: a customer's, whose id is derived from its documents, or an
+ * area's.
+ */
 const findClient = (id: string) => {
   const client = isFinalClientId(id)
     ? { id, secret: finalClientSecret(id), scopes: finalClientScopes }
@@ -182,7 +185,7 @@ const configuration = (url: string, secrets: Secrets): Configuration => ({
   },
 });
 
-/** The documents that a token request names, where they are the ones that its client stands for; else none. */
+/** Returns the documents in a token request if they hash to the client's id, otherwise an empty list. */
 const documentsOf = (clientId: string, body: Record<string, unknown> | undefined): string[] => {
   const documents = finalClientDocuments(String(body?.[documentsParameter] ?? ''));
   return documents && finalClientId(documents) === clientId ? documents : [];
@@ -193,7 +196,10 @@ export type Issuer = {
   handle(request: IncomingMessage, response: ServerResponse): void;
 };
 
-/** A local OpenID provider under `/oidc`: discovery, keys, tokens by client credentials, and people who sign in. */
+/**
+ * Opens a local OpenID provider under `/oidc`, with discovery, keys, client credentials and interactive
+ * sign-in.
+ */
 export const openIssuer = async (baseUrl: string, home: string): Promise<Issuer> => {
   const url = `${baseUrl}/oidc`;
   const provider = new Provider(url, configuration(url, await loadSecrets(home)));
@@ -201,7 +207,7 @@ export const openIssuer = async (baseUrl: string, home: string): Promise<Issuer>
   return {
     url,
     handle: (request, response) => {
-      // How a framework mounts a handler under a path; the provider derives its own path from the two.
+      // Mimic a framework's mounting: the provider derives its base path from `originalUrl` and `url`.
       const original = request.url ?? '/';
       if (original.startsWith('/oidc/interaction/')) return void handleSignIn(provider, request, response);
       Object.assign(request, { originalUrl: original, url: original.slice('/oidc'.length) || '/' });

@@ -11,25 +11,25 @@ export type ReceivedMail = {
 };
 
 export type MailSink = {
-  /** `smtp://127.0.0.1:port`, as SMTP_URL. */
+  /** The value for SMTP_URL: `smtp://127.0.0.1:port`. */
   readonly url: string;
   list(): ReceivedMail[];
   clear(): void;
-  /** Answers the next messages with a failure that passes. */
+  /** Rejects the next `times` messages with a temporary failure (451). */
   refuse(times: number): void;
   close(): Promise<void>;
 };
 
 const maxRetained = 10_000;
 
-/** The bytes of a text in which `=C3=A7` stands for some of them (RFC 2045, quoted-printable), as UTF-8. */
+/** Decodes quoted-printable text (RFC 2045) as UTF-8. */
 const fromQuotedPrintable = (encoded: string): string =>
   Buffer.from(
     encoded.replaceAll(/=([0-9A-F]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
     'latin1',
   ).toString('utf8');
 
-/** A header's text, where it is encoded at all (RFC 2047). */
+/** Decodes the encoded words (RFC 2047) in a header value. */
 const fromEncodedWords = (value: string): string =>
   value
     .replaceAll(/\?=\s+=\?/g, '?==?')
@@ -58,7 +58,7 @@ const read = (raw: string, to: string[]): ReceivedMail => {
   };
 };
 
-/** A mail server that keeps what it gets and sends nothing on. */
+/** Starts an SMTP server that stores messages in memory and delivers none. */
 export const startMailSink = async (host: string): Promise<MailSink> => {
   const received: ReceivedMail[] = [];
   let refusals = 0;
@@ -83,7 +83,7 @@ export const startMailSink = async (host: string): Promise<MailSink> => {
       }, callback);
     },
   });
-  // A client that goes away in the middle of a message is its own business.
+  // Ignore clients that disconnect in the middle of a message.
   server.on('error', () => {});
   await new Promise<void>((resolve, reject) => {
     server.server.once('error', reject);

@@ -2,9 +2,9 @@ import { parseArgs } from 'node:util';
 import { startSandbox } from './sandbox.ts';
 
 /**
- * The sandbox as a process of its own: `node sandbox/main.ts --port 8081 --home .lastro [--latency-ms 20]`.
- * Writes one line of JSON with its addresses to standard output when it listens, and sends the same to a
- * parent that forked it. Ends on SIGINT, SIGTERM and when that parent is gone.
+ * Runs the sandbox as a process: `node sandbox/main.ts --port 8081 --home .lastro [--latency-ms 20]`. Once
+ * listening, it prints its addresses as one line of JSON and sends them to the parent that forked it. Exits
+ * on SIGINT, SIGTERM or when that parent disconnects.
  */
 const { values } = parseArgs({
   options: {
@@ -34,7 +34,7 @@ const stop = (): void => {
 };
 process.once('SIGINT', stop);
 process.once('SIGTERM', stop);
-// A parent killed for good can't send a signal; its end of the channel closes.
+// A parent killed with SIGKILL sends no signal, but its IPC channel closes.
 process.once('disconnect', stop);
 
 const addresses = { url: sandbox.url, issuer: sandbox.issuer, smtp: sandbox.smtp };

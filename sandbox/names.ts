@@ -35,7 +35,7 @@ export const personName = (random: Random): string =>
 export const companyName = (random: Random): string =>
   `${random.pick(trades)} ${random.pick(places)} ${random.pick(['Ltda.', 'Ltda.', 'S.A.'])}`;
 
-/** Letters without accents, joined by dots: the local part of an e-mail address. */
+/** Converts a name to the local part of an e-mail address: lower case, without accents, joined by dots. */
 export const mailbox = (name: string): string =>
   name
     .normalize('NFD')

@@ -2,7 +2,7 @@ import type { Person } from './company.ts';
 import { cpfOf } from './documents.ts';
 import { mailbox } from './names.ts';
 
-/** What the people service says of a person who signs for themselves, in its own words. */
+/** A person's civil status, with the field names of the people service. */
 export type CivilStatus = {
   falecida?: boolean | null;
   data_nascimento?: string | null;
@@ -14,7 +14,7 @@ export type CivilStatus = {
   conjuge?: string | null;
 };
 
-/** Everybody of whom nothing else is written: of age, alive, with full capacity, single. */
+/** The default civil status: adult, alive, with full legal capacity, single. */
 export const usualStatus: CivilStatus = {
   falecida: false,
   data_nascimento: '1980-05-20',
@@ -23,12 +23,12 @@ export const usualStatus: CivilStatus = {
   estado_civil: 'solteira',
 };
 
-/** Born so that they have this age all through this year, and one more all through the next. */
+/** Returns a 1 January birth date, so that the person has this age throughout the current year. */
 const aged = (years: number): { data_nascimento: string } => ({
   data_nascimento: `${new Date().getUTCFullYear() - years}-01-01`,
 });
 
-// The first is the demo cases' usual person. CPFs from 990.000.2xx on, beside those of the demo companies.
+// The first key is the demo cases' default person. CPFs start at 990.000.201, clear of the demo companies'.
 const keys = [
   'somebody',
   'mother',
@@ -62,7 +62,7 @@ const married = (conjuge: NaturalPerson, regime_bens = 'comunhao_parcial'): Civi
 
 const parents = { assistentes: [cpfOfPerson('mother'), cpfOfPerson('father')] };
 
-/** `stranger` is missing: nobody knows them. */
+/** Names and civil statuses. `stranger` is omitted so that the people service does not know them. */
 const written: Record<Exclude<NaturalPerson, 'stranger'>, [name: string, status: CivilStatus]> = {
   somebody: ['Lúcia Andrade', {}],
   mother: ['Regina Prado', {}],
@@ -84,12 +84,12 @@ const written: Record<Exclude<NaturalPerson, 'stranger'>, [name: string, status:
   mail_returned: ['Zeca Farias', {}],
 };
 
-/** People who are in orders for themselves, one for each way in which the law lets or does not let them sign. */
+/** Returns the people who are parties to orders themselves, one for each legal case of capacity to sign. */
 export const naturalPersons = (): (Person & { civil: CivilStatus })[] =>
   Object.entries(written).map(([key, [nome, civil]], index) => ({
     cpf: cpfOfPerson(key as NaturalPerson),
     nome,
-    // No message to `devolvido.example` arrives.
+    // Mail to `devolvido.example` always bounces.
     email: `${mailbox(nome)}@${key === 'mail_returned' ? 'devolvido' : 'pessoal'}.example`,
     telefone: `+55119${String(98_000_000 + index)}`,
     civil,

@@ -17,7 +17,9 @@ const chunk = 5_000;
 
 type Options = { count: number; port: number; until?: string; seed: number; index: boolean; json?: boolean };
 
-/** `lastro sandbox orders`: a DynamoDB with a table of old orders, until it is stopped. */
+/**
+ * Registers `lastro sandbox orders`, which serves a DynamoDB emulator with old orders until it is stopped.
+ */
 export const registerOrders = (sandbox: Command, context: CliContext): void => {
   sandbox
     .command('orders')

@@ -3,10 +3,12 @@ import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 
 /**
- * A stand-in of DynamoDB with the table of orders: dynalite, in memory. Two things of it are mended here, through what
- * its module exports:
- * - It compares lists and maps by reference, so that no condition on them ever holds; DynamoDB compares by value.
- * - Its store can be reached, so that orders are loaded in seconds: by the API it takes 300 to 500 puts a second.
+ * An in-memory DynamoDB stand-in with the orders table, based on dynalite. Two parts are patched through its
+ * exports:
+ * - dynalite compares lists and maps by reference, so conditions on them never match. DynamoDB compares by
+ *   value.
+ * - Orders are written directly to its store, which takes seconds. Its API manages only 300 to 500 puts per
+ *   second.
  */
 
 type Value = Record<string, unknown>;
@@ -67,7 +69,7 @@ const resolved = (arg: unknown, item: WireItem): Value | undefined =>
 
 const original = db.checkConditional;
 
-/** Conditions of equalities joined by AND are evaluated here when they compare documents; all others by dynalite. */
+/** Evaluates AND and equality by value, and delegates all other expressions to dynalite. */
 const holds = (expression: Expression, item: WireItem): boolean => {
   if (expression.type === 'and') return expression.args.every((arg) => holds(arg as Expression, item));
   if (expression.type === '=') {
@@ -81,19 +83,19 @@ db.checkConditional = (data, item) => {
   const expression = data._condition?.expression;
   if (!expression || !item || !comparesDocuments(expression, item)) return original(data, item);
   if (holds(expression, item)) return null;
-  // dynalite's own refusal, from a condition that never holds.
+  // Produce dynalite's own error by evaluating a condition that always fails.
   return original({ _condition: { expression: { type: 'attribute_exists', args: [['\0']] } } }, {});
 };
 
 export type OrdersStandIn = {
-  /** For AWS_ENDPOINT_URL_DYNAMODB. */
+  /** The value for AWS_ENDPOINT_URL_DYNAMODB. */
   readonly url: string;
-  /** Puts orders straight into the store, in chunks; what is there under the same id is replaced. */
+  /** Writes orders directly to the store, replacing any with the same id. */
   readonly load: (items: readonly unknown[]) => Promise<void>;
   readonly close: () => Promise<void>;
 };
 
-/** Items as they go over the wire: bytes as base64. */
+/** Converts an item to the wire format, with binary values as base64. */
 const toWire = (value: unknown): unknown => {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
   if (Array.isArray(value)) return value.map(toWire);
@@ -101,7 +103,7 @@ const toWire = (value: unknown): unknown => {
   return Object.fromEntries(Object.entries(value).map(([name, inside]) => [name, toWire(inside)]));
 };
 
-/** The definition of the table: key, and the index by area and creation. */
+/** Returns the table definition: its key and, optionally, the index by area and creation date. */
 export const ordersTableDefinition = (name: string, { index = true }: { index?: boolean } = {}) => ({
   TableName: name,
   BillingMode: 'PAY_PER_REQUEST' as const,
@@ -126,7 +128,7 @@ export const ordersTableDefinition = (name: string, { index = true }: { index?: 
     : {}),
 });
 
-/** Starts dynalite with an empty table of orders. Port 0: any. */
+/** Starts dynalite with an empty orders table. Port 0 picks a free port. */
 export const startOrdersTable = async ({
   port = 0,
   table = 'ordens',
@@ -162,7 +164,7 @@ export const startOrdersTable = async ({
   });
   if (!answer.ok) throw new Error(`dynalite could not create the table: ${await answer.text()}`);
   const opened = store as unknown as Store;
-  // The table is CREATING for one turn of the event loop.
+  // The table is in state CREATING for one event loop tick.
   const definition = await waitForTable(opened, table);
   const indexes = definition.GlobalSecondaryIndexes ?? [];
   return {

@@ -1,6 +1,6 @@
 import { type Random, random } from './random.ts';
 
-/** A value as DynamoDB writes it; the sandbox knows nothing of src/. */
+/** A DynamoDB attribute value, declared here to avoid importing from src/. */
 type Value = { [type: string]: unknown };
 export type SandboxOrder = Record<string, Value>;
 
@@ -42,7 +42,7 @@ const participant = (chance: Random, created: number, role: string): Value =>
     logs_eventos: events(chance, created, ['convidado', 'visualizou', 'assinou'].slice(0, chance.int(1, 3))),
   });
 
-/** What other services have written at some time, and what trips those who move orders: each has its reason to be here. */
+/** Mutations that reproduce legacy data and edge cases that break tools which move orders. */
 const oddities: ((order: SandboxOrder, chance: Random) => unknown)[] = [
   // Old services wrote no version.
   (order) => Reflect.deleteProperty(order, 'versao'),
@@ -63,15 +63,15 @@ const oddities: ((order: SandboxOrder, chance: Random) => unknown)[] = [
   (order) => Object.assign(order, { participantes: list([]) }),
   (order) => Reflect.deleteProperty(order, 'contrato_id'),
   (order) => Object.assign(order, { migrado: { BOOL: true } }),
-  // Seconds without a fraction, as one service writes them.
+  // One legacy service writes timestamps without fractional seconds.
   (order) =>
     Object.assign(order, { data_criacao: text(String(order.data_criacao?.S).replace(/\.\d+Z$/, 'Z')) }),
   (order, chance) => Object.assign(order, { documento: text('x'.repeat(chance.int(20_000, 60_000))) }),
 ];
 
 /**
- * The nth order of a table of `count` over the three years before `until`: the same for the same arguments. About one
- * in 25 is odd in some way, one in twelve is still open, however old.
+ * Generates order `index` of `count`, deterministically, within the three years before `until`. About one in
+ * 25 has an edge case, and one in 12 is still open regardless of age.
  */
 export const sandboxOrder = (
   index: number,

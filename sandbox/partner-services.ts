@@ -7,7 +7,7 @@ import { type HttpResponse, json, parseJson, readBody } from './http-response.ts
 import { type CivilStatus, usualStatus } from './natural-persons.ts';
 import type { SentNotifications } from './sent-notifications.ts';
 
-/** Where each partner lives, as its adapter in `src/partners` expects it. */
+/** Partners by URL prefix, as the adapters in `src/partners` expect. */
 const partnerOf: Record<string, SandboxPartner> = {
   parametrizador: 'parameters',
   dominios: 'domains',
@@ -42,7 +42,9 @@ const contacts = (directory: Directory, documents: readonly string[]) =>
     return 'cpf' in contact ? [{ ...contact, falecida: civil?.falecida ?? false }] : [];
   });
 
-/** People with their civil status, and after them their spouses and those who assist them. */
+/**
+ * Returns the civil records of the requested people, followed by those of their spouses and legal assistants.
+ */
 const civilRecords = (directory: Directory, documents: readonly string[]) => {
   const statusOf = (cpf: string): CivilStatus => ({ ...usualStatus, ...directory.person(cpf)?.civil });
   const linked = documents.flatMap((cpf) => {

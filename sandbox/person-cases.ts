@@ -71,7 +71,7 @@ const doubted = (name: string, request: SandboxRequest): UndeterminedCase => ({
   reason: 'needs_review',
 });
 
-/** What the people system leaves open: somebody has to look at it. */
+/** Cases that need a review because the people service has incomplete data. */
 export const undeterminedPersons: readonly UndeterminedCase[] = [
   doubted('person of whom the capacity is not known', requestOf(person('capacity_unknown'))),
   doubted(

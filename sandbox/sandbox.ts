@@ -14,28 +14,28 @@ import { createSentNotifications, type SentNotification } from './sent-notificat
 import { createWebhooks } from './webhooks.ts';
 
 export type SandboxOptions = {
-  /** 0: any free port. */
+  /** The port to listen on. 0 picks a free port. */
   port: number;
-  /** A loopback address: whoever reaches the sandbox gets tokens from it. */
+  /** The host to listen on. It must be loopback, because the sandbox issues tokens to anyone. */
   host?: string;
-  /** Folder that keeps the issuer's keys. */
+  /** The folder for the issuer's keys. */
   home: string;
   /** The same seed gives the same companies. */
   seed?: number;
-  /** How many companies beside the named ones. */
+  /** Number of companies to generate, besides the named ones. */
   companies?: number;
-  /** How long every partner and every public API takes to answer. */
+  /** Latency of every partner and public API, in milliseconds. */
   latencyMs?: number;
   clock?: () => Date;
   log?: { info(fields: object, message: string): void };
 };
 
 export type Sandbox = {
-  /** Base address: `PARTNERS_URL`. */
+  /** The base URL, for `PARTNERS_URL`. */
   readonly url: string;
-  /** `OIDC_ISSUER`. */
+  /** The issuer URL, for `OIDC_ISSUER`. */
   readonly issuer: string;
-  /** `SMTP_URL`. */
+  /** The mail sink's URL, for `SMTP_URL`. */
   readonly smtp: string;
   /** The same controls as under `/sandbox`, for tests in this process. */
   readonly faults: Faults;
@@ -70,8 +70,9 @@ const control = async (deps: ControlDeps, request: IncomingMessage, response: Se
 };
 
 /**
- * Starts the stand-ins for the bank's partners, its identity provider and the public APIs on one port of the loopback interface.
- * @throws Error where `host` is not loopback, or the port is taken (`EADDRINUSE`).
+ * Starts the stand-ins for the bank's partners, its identity provider and the public APIs on one loopback
+ * port.
+ * @throws Error if `host` is not loopback, or the port is in use (`EADDRINUSE`)
  */
 export const startSandbox = async (options: SandboxOptions): Promise<Sandbox> => {
   const { host = '127.0.0.1', seed = 20_261_122, companies = 1_000 } = options;

@@ -1,6 +1,6 @@
 export type SentNotification = {
   notificacao_id: string;
-  /** How often this key was asked for; more than one is a retry, and still one message. */
+  /** Number of requests with this idempotency key. Retries do not send another message. */
   requests: number;
   idempotencyKey: string;
   body: unknown;
@@ -11,16 +11,19 @@ type Sent = { notificacao_id: string; canal: 'email' | 'sms'; requests: number }
 type Arrival = Pick<Sent, 'notificacao_id' | 'canal'> & { situacao: 'entregue' | 'devolvida'; em: string };
 
 export type SentNotifications = {
-  /** Sends once a key. undefined: the key was used with another body. */
+  /** Sends at most once per idempotency key. Returns undefined if the key was used with another body. */
   send(idempotencyKey: string, text: string): Sent | undefined;
-  /** What became of messages: to an address at `devolvido.example` none arrives. */
+  /** Returns the delivery status of messages. Mail to `devolvido.example` always bounces. */
   arrivals(ids: readonly unknown[]): Arrival[];
   list(): SentNotification[];
   count(): { messages: number; requests: number };
   reset(): void;
 };
 
-/** Enough for the longest test run; then the oldest are forgotten, as a real partner forgets after some days. */
+/**
+ * Number of notifications to retain, enough for the longest test run. The oldest are then evicted, as at a
+ * real partner.
+ */
 const maxRetained = 500_000;
 
 export const createSentNotifications = (): SentNotifications => {

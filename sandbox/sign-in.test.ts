@@ -22,7 +22,7 @@ afterAll(async () => {
 const callback = 'http://127.0.0.1:54321/portal/entrar';
 const verifier = randomBytes(32).toString('base64url');
 
-/** A browser as far as the issuer needs one: it follows redirections by hand and keeps cookies by path. */
+/** Returns a minimal browser that stores cookies by path and does not follow redirects automatically. */
 const browser = () => {
   const jar = new Map<string, { value: string; path: string }>();
   return async (address: string, form?: Record<string, string>) => {
@@ -54,7 +54,7 @@ const asked = (change: Record<string, string> = {}): string =>
     ...change,
   })}`;
 
-/** Signs a person in; answers where the issuer sends them to. */
+/** Signs a user in and returns the URL that the issuer redirects to. */
 const signIn = async (person: string, go = browser()): Promise<URL> => {
   const { to: choice } = await go(asked());
   let answer = await go(choice, { person });

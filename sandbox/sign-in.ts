@@ -8,7 +8,7 @@ import Provider, {
 import { type DemoPerson, demoPeople, demoPerson } from './demo-people.ts';
 import { readBody, sendResponse } from './http-response.ts';
 
-/** The portal's client: public, as everybody can read the sandbox's secrets. */
+/** The portal's OAuth client id. The client is public, because the sandbox cannot keep secrets. */
 export const portalClientId = 'portal';
 
 export const portalScopes = [...new Set(demoPeople.flatMap(({ scopes }) => scopes))];
@@ -30,18 +30,23 @@ export const portalClient = {
 const isLoopbackOrigin = (origin: string): boolean =>
   hosts.some((host) => origin === host || origin.startsWith(`${host}:`));
 
-/** Signing in needs no consent: the portal is the bank's own, and what a person may do is written beside them. */
+/**
+ * Returns an interaction policy without a consent prompt. The portal is first-party, and each user's scopes
+ * are fixed.
+ */
 const policy = (): interactionPolicy.DefaultPolicy => {
   const base = interactionPolicy.base();
   base.get('consent')?.checks.remove('native_client_prompt');
   return base;
 };
 
-/** The settings by which people sign in at the issuer at `url`, for tokens of `resource`. */
+/**
+ * Returns the oidc-provider settings for interactive sign-in at the issuer `url`, with tokens for `resource`.
+ */
 export const signInConfiguration = (url: string, resource: string) =>
   ({
     claims: { openid: ['sub'], profile: ['name'], scopes_filtered: null },
-    // The name comes with the ID token; one question less for a page.
+    // Put the name in the ID token, which saves a userinfo request.
     conformIdTokenClaims: false,
     issueRefreshToken: async (_ctx, client) => client.grantTypeAllowed('refresh_token'),
     clientBasedCORS: (_ctx, origin) => isLoopbackOrigin(origin),
@@ -55,8 +60,8 @@ export const signInConfiguration = (url: string, resource: string) =>
       if (!person || !oidc.client) return undefined;
       const grant = new oidc.provider.Grant({ accountId: person.id, clientId: oidc.client.clientId });
       const theirs = person.scopes.join(' ');
-      // Asked for and not theirs: refused without a question, so that tokens carry what the person has. The API's
-      // scopes are among those of the issuer itself as well as of the resource.
+      // Reject requested scopes that the user lacks, without a prompt, so that tokens carry only the user's
+      // scopes. The API's scopes are both OIDC scopes and resource scopes.
       const others = portalScopes.filter((scope) => !person.scopes.includes(scope)).join(' ');
       grant.addOIDCScope(`openid profile ${theirs}`);
       grant.rejectOIDCScope(others);
@@ -67,7 +72,7 @@ export const signInConfiguration = (url: string, resource: string) =>
     },
   }) satisfies Partial<Configuration>;
 
-/** oidc-provider's storage in memory: a restart of the sandbox signs everybody out, tokens stay good. */
+/** In-memory storage for oidc-provider. A sandbox restart ends all sessions, but access tokens stay valid. */
 export const memoryAdapter = (find: (model: string, id: string) => AdapterPayload | undefined) => {
   const all = new Map<string, { payload: AdapterPayload; until: number }>();
   const live = (key: string): AdapterPayload | undefined => {
@@ -129,7 +134,7 @@ const choices = page(
   `<p>Ambiente de demonstração, sem senhas. Quem é você?</p><form method="post">${demoPeople.map(choice).join('')}</form>`,
 );
 
-/** The page of signing out, which oidc-provider fills with the form that does it. */
+/** Renders the sign-out page around the form that oidc-provider supplies. */
 export const signOutPage = (form: string): string =>
   page(
     'Sair do Lastro',

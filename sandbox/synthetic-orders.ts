@@ -2,15 +2,18 @@ import { quoteText } from '../src/platform/duckdb/session.ts';
 
 /** The parameters of synthetic orders. The same values give the same orders. */
 export type SyntheticOrderOptions = {
-  /** Of all orders: there are an eighth as many clients and half as many contracts. */
+  /** Total number of orders. There are an eighth as many clients and half as many contracts. */
   readonly count: number;
   readonly areas: number;
   readonly seed: number;
-  /** One order in so many has hostile values (quotes, line ends, formulas, emoji, right-to-left, 38 digits). */
+  /**
+   * One in this many orders has hostile values (quotes, line breaks, formulas, emoji, right-to-left text, 38
+   * digits).
+   */
   readonly hostileEvery: number;
 };
 
-/** Texts that break careless writers, each in its own way. */
+/** Strings that each trigger a different escaping or encoding bug in file writers. */
 const hostileTexts: readonly string[] = [
   "=cmd|' /C calc'!A0",
   '"quoted", with a comma; and a semicolon',
@@ -22,7 +25,7 @@ const hostileTexts: readonly string[] = [
   "-1+1 ' \\ back\\slash \u0001 ]]> <b>&amp;</b>",
 ];
 
-/** A number with all the digits that DynamoDB keeps. */
+/** A number with DynamoDB's maximum of 38 digits. */
 const longNumber = '9876543210.1234567890123456789012345678';
 
 const statuses = [
@@ -37,15 +40,16 @@ const statuses = [
 ];
 const people = ['Ana Lima', 'Bruno Sá', 'Carla Dias', 'Davi Melo', 'Elisa Rocha', 'Fábio Nunes', 'Gil Prado'];
 
-/** A number from the order's place `i` in the whole and `k`. */
+/** Returns SQL for a pseudo-random number derived from the order's index `i`, the seed and the salt `k`. */
 const hashed = ({ seed }: SyntheticOrderOptions, k: number): string => `(hash(i, ${seed}, ${k}) >> 2)`;
 
 const picked = (texts: readonly string[], number: string): string =>
   `([${texts.map(quoteText).join(', ')}])[1 + (${number} % ${texts.length})::INT]`;
 
 /**
- * Who and when, of the orders `first` to `last` of the whole, all in one month (`2026-10`). Narrow, to be sorted.
- * Instants are made from numbers: arithmetic with zones and intervals takes longer than everything else here.
+ * Returns SQL for the ids and dates of orders `first` to `last`, all in one month (`2026-10`). The rows are
+ * narrow so that they sort quickly. Timestamps are built from numbers, because time zone and interval
+ * arithmetic would dominate the cost.
  */
 export const orderKeysSql = (
   made: SyntheticOrderOptions,
@@ -74,8 +78,9 @@ export const orderKeysSql = (
 };
 
 /**
- * The whole orders of a relation of keys, in its order. One `concat` for each document: a chain of `||` copies the
- * text once for each of its pieces, and takes longer to plan than a small month takes to write.
+ * Returns SQL that expands a relation of keys into full orders, in the same order. Each document uses one
+ * `concat`: a chain of `||` copies the text once per piece, and takes longer to plan than a small month takes
+ * to write.
  */
 export const ordersSql = (made: SyntheticOrderOptions, keys: string): string => {
   const h = (k: number): string => hashed(made, k);

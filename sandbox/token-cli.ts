@@ -13,7 +13,10 @@ Examples:
 
 type Options = { area?: string; client?: string; scope?: string; issuer?: string; json?: boolean };
 
-/** Whether an area that the sandbox lacks was stored by `lastro mandates apply`. The sandbox's own need no database. */
+/**
+ * Returns whether `lastro mandates apply` stored an area that the sandbox lacks. Built-in areas skip the
+ * database lookup.
+ */
 const isStoredArea = async (context: CliContext, area: string | undefined): Promise<boolean> => {
   if (area === undefined || sandboxClients.some(({ areas }) => areas.includes(area))) return false;
   const [stored] = await readRecords(await context.postgres(), [{ kind: 'areas', key: area }]);

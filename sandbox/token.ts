@@ -8,7 +8,10 @@ import {
 } from './final-client.ts';
 import { clientsOfArea, type SandboxClient, sandboxClients } from './issuer.ts';
 
-/** The client with the fewest rights that may have all the scopes: the area's systems before its back office. */
+/**
+ * Returns the least privileged client that has all the scopes: the area's system client before its staff
+ * client.
+ */
 const clientFor = (area: string, scopes: readonly string[], isStored = false): SandboxClient => {
   const ofArea = isStored ? clientsOfArea(area) : sandboxClients.filter(({ areas }) => areas.includes(area));
   if (ofArea.length === 0) {
@@ -22,7 +25,7 @@ const clientFor = (area: string, scopes: readonly string[], isStored = false): S
   throw new ExpectedError(`unknown scope ${unknown}; the scopes are ${[...known].join(', ')}`);
 };
 
-/** The client that speaks for some of the bank's clients: reports of their own orders, nothing else. */
+/** Returns the OAuth client for a set of bank customers, after validating the documents and scopes. */
 const finalClient = (text: string, scopes: readonly string[]) => {
   const documents = finalClientDocuments(text);
   if (!documents)
@@ -47,7 +50,7 @@ export const mintToken = async (
   input: {
     issuer: string;
     scope: string;
-    /** A system's token, also for scopes that otherwise give a person's. */
+    /** Requests a system token, even for scopes that would otherwise yield a user token. */
     system?: boolean;
   } & ({ area: string; isStored?: boolean } | { client: string }),
 ): Promise<MintedToken> => {

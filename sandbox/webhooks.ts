@@ -6,7 +6,9 @@ export type ReceivedWebhook = {
 };
 
 export type Webhooks = {
-  /** Keeps a call and answers its status: `failWith` for the first `failTimes` of the name, then 204. */
+  /**
+   * Records a call and returns its status: `failWith` for the first `failTimes` calls to `name`, then 204.
+   */
   receive(
     name: string,
     call: { headers: Record<string, unknown>; body: string; failWith: number; failTimes: number },

@@ -45,7 +45,10 @@ const licenseOf = (folder: string): string => {
   return [`${name} ${version} (${license})`, ...texts].join('\n\n');
 };
 
-/** Bundles what the compiled `files` import of the vendored libraries into the folder `vendor`, with their licenses. */
+/**
+ * Bundles the vendored libraries that the compiled `files` import into the folder `vendor`, with their
+ * licenses.
+ */
 export const vendorLibraries = async (files: readonly string[], vendor: string): Promise<void> => {
   const specifiers = files.flatMap((file) => redirectImports(file, vendor));
   const { output } = await build({

@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
 
-/** Comments are left out, so that rewording one neither outdates a generated file nor redeploys anything. */
+/**
+ * Reads a file of `monitoring/` without its comments, so that rewording one neither outdates a generated file
+ * nor redeploys anything.
+ */
 const read = (name: string): string =>
   readFileSync(new URL(`../../monitoring/${name}`, import.meta.url), 'utf8').replaceAll(/^ *#.*\n/gm, '');
 

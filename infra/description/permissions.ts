@@ -40,7 +40,7 @@ export type Statement = {
 
 type Target = Pick<Statement, 'on'> & Partial<Pick<Statement, 'suffixes' | 'conditions'>>;
 
-/** One statement for each, named after its key. */
+/** The resource targets. Each becomes one IAM statement, named after its key. */
 const targets = {
   Store: { on: 'store' },
   // The whole bucket: a list of prefixes would have to grow with every release.
@@ -155,7 +155,7 @@ const everyProcess: readonly Needs[] = [
   { Store: ['s3:ListBucket'] },
   { StoreObjects: ['s3:AbortMultipartUpload'] },
   { Lease: ['s3:ListBucket'], LeaseObjects: ['s3:GetObject', 's3:PutObject', 's3:DeleteObject'] },
-  // passwordfrom=aws-iam
+  // IAM database authentication, for `passwordfrom=aws-iam` in DATABASE_URL.
   { Database: ['rds-db:connect'] },
   { Keys: ['kms:Decrypt', 'kms:GenerateDataKey'] },
 ];

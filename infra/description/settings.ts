@@ -73,7 +73,7 @@ export const environment = settingsOf({
   OIDC_FILTERS_SCOPES: slot('oidc_filters_scopes'),
   PARTNERS_URL: slot('partners_url'),
   PUBLIC_URL: slot('public_url'),
-  // For the alert actions `restart`, `scale` and `block`, if ALERT_ACTIONS allows them.
+  // The alert actions `restart`, `scale` and `block` use these settings, if ALERT_ACTIONS allows them.
   ALERT_ECS_SERVICES: `${slot('cluster')}/{service}`,
   ALERT_WAF_IP_SET: slot('blocked_ip_set_arn'),
   LASTRO_HOME: '/var/lib/lastro',

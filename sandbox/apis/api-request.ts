@@ -3,11 +3,11 @@ import type { Day } from './calendar.ts';
 import type { Changes } from './changes.ts';
 
 export type ApiRequest = {
-  /** Below the API's own base address. */
+  /** The path, relative to the API's base URL. */
   readonly path: string;
   readonly query: URLSearchParams;
   readonly changes: Changes;
-  /** The last day that the sources know of. */
+  /** The latest day for which the sources have data. */
   readonly today: Day;
 };
 

@@ -21,7 +21,7 @@ const answers: Record<SandboxApi, ApiHandler> = {
 
 export type ApiServicesDeps = FaultInjectionDeps & {
   changes: Changes;
-  /** What is after its day is not published yet. */
+  /** The current time. Data after the current day counts as unpublished. */
   clock: () => Date;
 };
 

@@ -12,7 +12,7 @@ const bank = (ispb: string, code: number | null, name: string, fullName: string)
   fullName,
 });
 
-/** Some of those that take part in the payment system. Two of them have no code. */
+/** A sample of payment system participants. Two of them have no bank code. */
 const banks: Bank[] = [
   bank('00000000', 1, 'BCO DO BRASIL S.A.', 'Banco do Brasil S.A.'),
   bank('00000208', 70, 'BRB - BCO DE BRASILIA S.A.', 'BRB - BANCO DE BRASILIA S.A.'),
@@ -33,7 +33,10 @@ const banks: Bank[] = [
   bank('90400888', 33, 'BCO SANTANDER (BRASIL) S.A.', 'BANCO SANTANDER (BRASIL) S.A.'),
 ];
 
-/** The list with what was changed in it: replaced, taken out, or put in where `belongs` says so. */
+/**
+ * Returns the list with the registered changes applied. `belongs` selects the change keys that apply to this
+ * list.
+ */
 const changed = <Item>(
   changes: Changes,
   items: readonly Item[],
@@ -41,7 +44,7 @@ const changed = <Item>(
   belongs: (key: string) => boolean,
 ): unknown[] => {
   const told = changes.of('brasilapi').filter(([key]) => belongs(key));
-  // A day can have two holidays: a change of its key takes the place of both.
+  // A day can have two holidays, and a change for that day replaces both.
   const kept = items
     .filter((item) => !told.some(([key]) => key === keyOf(item)))
     .map((item): [string, unknown] => [keyOf(item), item]);

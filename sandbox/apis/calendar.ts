@@ -3,7 +3,7 @@ const dayMs = 86_400_000;
 /** A day as `2024-01-31`. */
 export type Day = string;
 
-/** Their texts: a portfolio of years asks for the same days a million times. */
+/** Cache of formatted days. A multi-year portfolio formats the same days a million times. */
 const known = new Map<number, Day>();
 
 export const addDays = (day: Day, days: number): Day => {
@@ -35,8 +35,8 @@ export const easter = (year: number): Day => {
 export type Holiday = { date: Day; name: string; type: 'national' };
 
 /**
- * National holidays as BrasilAPI lists them: those of federal law (662/1949, 6.802/1980, 14.759/2023 from 2024
- * on), and the movable days that banks keep.
+ * Returns the national holidays as BrasilAPI lists them: those of federal law (662/1949, 6.802/1980, and
+ * 14.759/2023 from 2024 on), and the movable bank holidays.
  */
 export const nationalHolidays = (year: number): Holiday[] => {
   const sunday = easter(year);
@@ -63,7 +63,7 @@ export const nationalHolidays = (year: number): Holiday[] => {
 
 const holidays = new Map<number, Set<Day>>();
 
-/** No Saturday, Sunday or national holiday. */
+/** Returns false for Saturdays, Sundays and national holidays. */
 export const isBusinessDay = (day: Day): boolean => {
   const weekday = new Date(Date.parse(day)).getUTCDay();
   if (weekday === 0 || weekday === 6) return false;
@@ -76,7 +76,7 @@ export const isBusinessDay = (day: Day): boolean => {
   return !closed.has(day);
 };
 
-/** `31/01/2024` or `31-01-2024` to `2024-01-31`; undefined where it is no day. */
+/** Converts `31/01/2024` or `31-01-2024` to `2024-01-31`. Returns undefined for an invalid date. */
 export const brazilianDay = (text: string | null): Day | undefined => {
   const match = /^(\d{2})[/-](\d{2})[/-](\d{4})$/.exec(text ?? '');
   const day = match ? `${match[3]}-${match[2]}-${match[1]}` : '';

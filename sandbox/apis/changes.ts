@@ -4,10 +4,12 @@ export const sandboxApis = ['sgs', 'ptax', 'ibge', 'brasilapi', 'credito', 'rate
 export type SandboxApi = (typeof sandboxApis)[number];
 
 /**
- * What a source says about one key from now on, in place of what it said before; null: it says nothing of it
- * (not published yet, or taken back). Keys: `sgs` `11/2024-01-02` with its value as text · `ptax` `2024-01-02`
- * with its quotes · `ibge` a municipality's code with its name · `brasilapi` a bank's ISPB with the bank, or a
- * day with its holiday.
+ * An override of a source's value for one key. Null hides the value, as if unpublished or withdrawn. Keys and
+ * values:
+ * - `sgs`: `11/2024-01-02`, with the value as text
+ * - `ptax`: `2024-01-02`, with its quotes
+ * - `ibge`: a municipality's code, with its name
+ * - `brasilapi`: an ISPB with its bank, or a day with its holiday
  */
 export const changeSchema = z.discriminatedUnion('api', [
   z.strictObject({
@@ -47,12 +49,12 @@ export type Changes = {
   add(change: Change): Change;
   clear(): void;
   list(): Change[];
-  /** undefined: nothing was changed. */
+  /** Returns the override for a key, or undefined if there is none. */
   get<Api extends SandboxApi>(api: Api, key: string): ValueOf<Api> | undefined;
   of<Api extends SandboxApi>(api: Api): [key: string, value: ValueOf<Api>][];
 };
 
-/** What tests and demos have the sources restate, publish late or take back. */
+/** Creates the registry of overrides that tests and demos use to restate, delay or withdraw source data. */
 export const createChanges = (): Changes => {
   const byKey = new Map<string, Change>();
   return {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** The lines of a file in `fixtures/`, each cut at its tabs. */
+/** Reads a tab-separated file in `fixtures/` as rows of cells. */
 export const fixture = (name: string): string[][] =>
   readFileSync(new URL(`./fixtures/${name}`, import.meta.url), 'utf8')
     .trimEnd()

@@ -27,7 +27,7 @@ const states: State[] =
       return { id: Number(id), sigla, nome: words.join(' '), regiao };
     });
 
-/** The municipality that came last (installed in 2025). The service gives it no microrregião. */
+/** The newest municipality (established in 2025), for which the service returns no microrregião. */
 const newest = '5101837';
 
 const recorded = new Map<string, string>([
@@ -35,7 +35,10 @@ const recorded = new Map<string, string>([
   [newest, 'Boa Esperança do Norte'],
 ]);
 
-/** What lies between a municipality and its state is made up: one of each kind for a state, with the state's name. */
+/**
+ * Builds a municipality. The regions between it and its state are synthetic: one of each kind, named after
+ * the state.
+ */
 const municipality = (code: string, nome: string, UF: State) => ({
   id: Number(code),
   nome,
@@ -75,7 +78,7 @@ export const handleIbge: ApiHandler = ({ path, changes }) => {
   }
   if (name === undefined) return json(200, states);
   const state = states.find(({ id, sigla }) => sigla === name.toUpperCase() || String(id) === name);
-  // The real one answers an unknown state with an empty list, not with an error.
+  // The real service returns an empty list for an unknown state, not an error.
   if (!state) return json(200, []);
   return json(200, inside ? municipalities(changes, state) : state);
 };

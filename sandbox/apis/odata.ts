@@ -1,6 +1,6 @@
 import { type HttpResponse, json } from '../http-response.ts';
 
-/** A number is kept as its text, so that the answer has the digits that the service writes. */
+/** A cell value. Numbers are stored as text, so that the response has the same digits as the real service. */
 export type Cell = string | { readonly number: string };
 export type Row = Record<string, Cell>;
 
@@ -38,7 +38,7 @@ const wholeNumber = (text: string | null, fallback: number): number | undefined 
   return /^\d+$/.test(text) ? Number(text) : undefined;
 };
 
-/** The service drops zeros at the end once columns are chosen: `5.20790` becomes `5.2079`. */
+/** Formats a cell. With `$select`, the service drops trailing zeros: `5.20790` becomes `5.2079`. */
 const cellText = (cell: Cell, isChosen: boolean): string => {
   if (typeof cell === 'string') return JSON.stringify(cell);
   return isChosen ? cell.number.replace(/(\.\d*?)0+$/, '$1').replace(/\.$/, '') : cell.number;

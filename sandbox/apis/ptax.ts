@@ -14,7 +14,10 @@ for (const [day = '', cotacaoCompra = '', cotacaoVenda = '', dataHoraCotacao = '
 
 const first = '1984-11-28';
 
-/** One quote soon after 13 h, its fraction of a second with 1 to 6 digits as the service cuts zeros. */
+/**
+ * Generates one quote shortly after 13:00. Its fractional seconds have 1 to 6 digits, because the service
+ * drops trailing zeros.
+ */
 const madeUp = (day: Day): Quote[] => {
   const numbers = random(Math.floor(Date.parse(day) / 86_400_000));
   const sale = 5 + numbers.int(0, 100_000) / 100_000;
@@ -42,14 +45,17 @@ const quotesOn = (day: Day, { changes, today }: ApiRequest): Quote[] => {
   return recorded.get(day) ?? (isBusinessDay(day) ? madeUp(day) : []);
 };
 
-/** `'01-31-2024'` to `2024-01-31`: American order, in quotes. */
+/** Converts a quoted month-first date such as `'01-31-2024'` to `2024-01-31`. */
 const literalDay = (text: string | null): Day | undefined => {
   const match = /^'(\d{2})-(\d{2})-(\d{4})'$/.exec(text ?? '');
   const day = match ? `${match[3]}-${match[1]}-${match[2]}` : '';
   return Number.isNaN(Date.parse(day)) ? undefined : day;
 };
 
-/** The functions and, of each, the parameters by name, given as `(name=@alias)` with the value under the alias. */
+/**
+ * Parameter names by OData function. Callers pass `(name=@alias)`, with the value in the query parameter
+ * `@alias`.
+ */
 const functions: Record<string, readonly [string, string?]> = {
   CotacaoDolarDia: ['dataCotacao'],
   CotacaoDolarPeriodo: ['dataInicial', 'dataFinalCotacao'],

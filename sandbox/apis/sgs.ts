@@ -18,7 +18,7 @@ const known = [series(11, true, '1986-06-04'), series(433, false, '1980-01-01')]
 const recordedFrom = '2020-01-01';
 const recordedTo = '2024-12-31';
 
-/** Outside the recorded years: a value that is the same whenever it is asked for. */
+/** Returns a deterministic synthetic value for a day outside the recorded years. */
 const madeUp = ({ code }: Series, day: Day): string => {
   const numbers = random(code * 100_000 + Math.floor(Date.parse(day) / 86_400_000));
   return code === 11
@@ -35,7 +35,7 @@ const valueOn = (one: Series, day: Day, { changes, today }: ApiRequest): string 
   return isPoint ? madeUp(one, day) : undefined;
 };
 
-/** IPCA of a month comes around the tenth of the next one. */
+/** A month's IPCA is published around the tenth of the next month. */
 const isPublished = (month: Day, today: Day): boolean => addDays(month, 40) <= today;
 
 const points = (one: Series, from: Day, to: Day, request: ApiRequest): { data: string; valor: string }[] =>
@@ -47,7 +47,7 @@ const points = (one: Series, from: Day, to: Day, request: ApiRequest): { data: s
 const failure = (status: number, detail: string): HttpResponse =>
   json(status, { erro: { statusCode: status, detail } });
 
-/** The words of the real one, status 406. */
+/** The real service's 406 response to a range that is too long. */
 const tooLong = (): HttpResponse =>
   json(406, {
     error: 'O sistema aceita uma janela de consulta de, no máximo, 10 anos em séries de periodicidade diária',

@@ -45,7 +45,7 @@ const serve = async (
   );
 };
 
-/** `lastro sandbox consorcio` */
+/** Registers `lastro sandbox consorcio`. */
 export const registerConsorcio = (sandbox: Command, context: CliContext): void => {
   sandbox
     .command('consorcio')
@@ -63,7 +63,7 @@ export const registerConsorcio = (sandbox: Command, context: CliContext): void =
     .addHelpText('after', examples)
     .action(async ({ port, serve: isServed, json, ...size }: Options) => {
       if (json && !isServed) throw new ExpectedError('--json requires --serve: the script is T-SQL');
-      // A base has the instalments of its named groups at least.
+      // The database always includes the instalments of the named groups.
       const { minInstalments } = await import('./groups.ts');
       if (size.parcelas < minInstalments)
         throw new ExpectedError(`expected at least ${minInstalments} for --parcelas, found ${size.parcelas}`);

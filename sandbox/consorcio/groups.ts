@@ -2,14 +2,14 @@ import { type IndexMonth, type Terms, yearlyChange } from '../../src/consorcio/c
 import { dividedRound } from '../../src/shared/decimal.ts';
 import { type Random, random } from '../random.ts';
 
-/** The day on which the base stands. */
+/** The current date of the synthetic database. */
 export const today = '2026-12-15';
 
 /** A credit that a group sells, in cents. */
 export type GeneratedPlan = {
   readonly idBem: number;
   readonly descricao: string;
-  /** Its price in each year of the group, until today. */
+  /** The credit's price in each year of the group, up to `today`. */
   readonly prices: readonly bigint[];
 };
 
@@ -20,20 +20,20 @@ export type GeneratedGroup = Terms & {
   readonly cotas: number;
   readonly vendidas: number;
   readonly primeiraAssembleia: string;
-  /** Assemblies until today. */
+  /** Number of assemblies held up to `today`. */
   readonly realizadas: number;
   readonly planos: readonly GeneratedPlan[];
   readonly seed: number;
 };
 
-/** The same day, months later. Days after the 28th are not used. */
+/** Adds months to a date. Callers never pass a day after the 28th. */
 export const monthsLater = (day: string, months: number): string => {
   const [year = 0, month = 0] = day.split('-').map(Number);
   const count = year * 12 + month - 1 + months;
   return `${Math.floor(count / 12)}-${String((count % 12) + 1).padStart(2, '0')}${day.slice(7)}`;
 };
 
-/** Two indices, month by month, made up: a third to nine tenths of a percent, now and then less than nothing. */
+/** Synthetic monthly changes of the two price indices: mostly 0.1% to 0.7%, occasionally negative. */
 export const indexMonths: readonly IndexMonth[] = (['INCC', 'IPCA'] as const).flatMap((indice, at) => {
   const made = random(11_795 + at);
   return Array.from({ length: 251 }, (_, month) => ({
@@ -96,7 +96,9 @@ const service: Omit<Kind, 'bens'> = {
   primeiraAssembleia: '2026-03-20',
 };
 
-/** Groups that are always there. Those of 2027 sell the examples of `docs/consorcio.md`. */
+/**
+ * Groups that every generated database has. Those starting in 2027 match the examples in `docs/consorcio.md`.
+ */
 const named: readonly (Kind & { codigo: string; vendidas: number })[] = [
   {
     ...car,

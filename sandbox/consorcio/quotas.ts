@@ -4,24 +4,30 @@ import type { GeneratedGroup, GeneratedPlan } from './groups.ts';
 
 export type GeneratedQuota = {
   readonly numero: number;
-  /** 1 where somebody had the quota before and left. */
+  /** 1 if the quota had a previous holder who left. */
   readonly versao: 0 | 1;
   readonly plano: GeneratedPlan;
-  /** Assembly in which it won, by lot or by a bid that paid so many of the last instalments. */
+  /**
+   * The quota's award: the assembly (`na`) and, if won by a bid, how many final instalments the bid paid
+   * (`quitadas`).
+   */
   readonly contemplada?: { readonly na: number; readonly quitadas: number; readonly embutido: boolean };
-  /** Instalments that are overdue. */
+  /** Number of overdue instalments. */
   readonly atrasadas: number;
   readonly id: string;
 };
 
 const hex = (value: number): string => (value >>> 0).toString(16).toUpperCase().padStart(8, '0');
 
-/** A quota of a group, always the same: every table can be made by itself, and agrees with the others. */
+/**
+ * Generates a quota deterministically, so that each table can be generated separately and agree with the
+ * others.
+ */
 export const quotaOf = (group: GeneratedGroup, numero: number): GeneratedQuota => {
   const made = random(group.seed * 1_000 + numero);
   const number = (): number => made.int(0, 2 ** 32 - 1);
   const [first, second, third, last] = [number(), number(), number(), number()].map(hex);
-  // Two win in each assembly, one by lot, one by a bid.
+  // Each assembly has two winners: one by draw and one by bid.
   const na = Math.ceil(numero / 2);
   const most = Math.min(24, Math.floor(group.prazo * 0.35), group.prazo - na - 1);
   const quitadas = numero % 2 === 0 && most > 0 ? made.int(1, most) : 0;
@@ -40,7 +46,7 @@ export type GeneratedInstalment = Instalment & { readonly byBid: boolean };
 
 const schedules = new WeakMap<GeneratedPlan, readonly GeneratedInstalment[]>();
 
-/** The price at an assembly; what is not yet due is booked at today's. */
+/** Returns the price at an assembly. Future instalments use the current price. */
 const priceAt = ({ prices }: GeneratedPlan, assembly: number): bigint =>
   prices[Math.min(Math.floor((assembly - 1) / 12), prices.length - 1)] ?? 0n;
 
@@ -53,7 +59,10 @@ const scheduleOf = (group: GeneratedGroup, plano: GeneratedPlan): readonly Gener
   return schedule;
 };
 
-/** The instalments of a quota, by the product's own sums: those that a bid paid are the last ones, at that day's price. */
+/**
+ * Computes a quota's instalments with the product's own formulas. A bid pays the last instalments, at the
+ * price on the day of the bid.
+ */
 export const instalmentsOfQuota = (
   group: GeneratedGroup,
   quota: GeneratedQuota,

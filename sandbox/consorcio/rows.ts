@@ -14,7 +14,7 @@ const percentage = (tenThousandths: bigint): string => decimalText(tenThousandth
 const bit = (value: boolean): string => (value ? '1' : '0');
 const two = (value: number): string => String(value).padStart(2, '0');
 
-/** A time of day from any number, to `digits` of a second. */
+/** Derives a time of day from `n`, with `digits` fractional digits. */
 const timeOf = (n: number, digits: number): string =>
   `${two(8 + (n % 11))}:${two(n % 60)}:${two((n * 7) % 60)}.${String((n * 7_919) % 10 ** digits).padStart(digits, '0')}`;
 
@@ -33,7 +33,9 @@ function* indices(): Generator<Row> {
     yield [indice.padEnd(8), `${mes}-01`, decimalText(variacao, 6)];
 }
 
-/** Prices of flats have a hundredth of a cent, as prices that were once computed have. */
+/**
+ * Formats a price. Prices from R$ 300,000 get an extra hundredth of a cent, as computed legacy prices have.
+ */
 const priceText = (cents: bigint): string =>
   cents >= 30_000_000n ? `${decimalText(cents, 2)}01` : money(cents);
 
@@ -107,7 +109,7 @@ function* consorciados(groups: readonly GeneratedGroup[]): Generator<Row> {
         `${made.int(1940, 2007)}-0${made.int(1, 9)}-${made.int(10, 28)}`,
       ];
       const name = personName(made);
-      // Whose name is Null, who earns all that there is, a company: each has broken a program.
+      // Edge cases that commonly break programs: the name "Null", the maximum `money` income, and a company.
       if (group.codigo === 'A00060' && numero === 1)
         yield [id, document.padEnd(14), 'Null', '', '922337203685477.5807', '1900-02-28'];
       else if (group.codigo === 'A00060' && numero === 2)
@@ -171,7 +173,7 @@ function* lances(groups: readonly GeneratedGroup[]): Generator<Row> {
   }
 }
 
-/** Rare remarks, with what careless programs change: blanks at the end, an empty text, an emoji. */
+/** Occasional remarks with values that tools tend to corrupt: trailing spaces, an empty string, an emoji. */
 const remarks = new Map([
   [0, 'Pago com atraso – João 😀'],
   [250, ''],
@@ -183,7 +185,10 @@ const channels = ['boleto', 'pix', 'débito'];
 
 const amounts = new WeakMap<Instalment, Row>();
 
-/** The amounts of an instalment, and the price since the sale. Most quotas of a plan share theirs. */
+/**
+ * Returns an instalment's amounts and the price ratio since the sale. Cached, because most quotas of a plan
+ * share instalments.
+ */
 const amountsOf = (instalment: Instalment, sold: bigint): Row => {
   const { fundoComum, taxaAdministracao, fundoReserva, seguro, price } = instalment;
   const known = amounts.get(instalment) ?? [
@@ -241,7 +246,7 @@ const made = {
 export type TableName = keyof typeof made;
 export const tableNames = Object.keys(made) as TableName[];
 
-/** The number of instalments, and which of the databases of that size to generate. */
+/** The number of instalments and the random seed. */
 export type DatabaseSize = { readonly parcelas: number; readonly seed: number };
 
 /**

@@ -5,7 +5,7 @@ const schemaFile = new URL('./schema.sql', import.meta.url);
 
 type Column = { readonly name: string; readonly type: string; readonly isGenerated: boolean };
 
-/** The columns of a table as `schema.sql` declares them, one a line, but for those that are computed. */
+/** Returns a table's non-computed columns from `schema.sql`, which declares one per line. */
 const columnsOf = (schema: string, table: TableName): Column[] => {
   const [, body = ''] = new RegExp(`CREATE TABLE dbo\\.${table} \\(\\n([^]*?)\\n\\);`).exec(schema) ?? [];
   return [...body.matchAll(/^ {2}(\w+|\[\w+\]) ([a-z]\w*)(.*)/gm)].map(
@@ -26,7 +26,7 @@ const literal = (value: string | null, { type }: Column): string => {
   return /char$|^xml$/.test(type) ? `N'${value.replaceAll("'", "''")}'` : `'${value}'`;
 };
 
-/** SQL Server takes a thousand in one statement at most. */
+/** Rows per INSERT. SQL Server allows at most 1,000. */
 const rowsAtOnce = 250;
 
 function* inserts(table: TableName, columns: readonly Column[], rows: Iterable<Row>): Generator<string> {
@@ -46,8 +46,9 @@ function* inserts(table: TableName, columns: readonly Column[], rows: Iterable<R
 }
 
 /**
- * The made-up base as T-SQL, in parts of whole batches: tables, rows, then views and the trigger. The server itself
- * numbers the goods, as it did while the base grew, and goes on after a row that is gone. `tables`: whose rows are written.
+ * Yields the synthetic database as T-SQL, in whole batches: tables, rows, then views and the trigger. The
+ * server assigns the ids of `Bem`, and one row is inserted and deleted to leave an identity gap. `tables`
+ * selects the tables that get rows.
  */
 export async function* consorcioScript(
   size: DatabaseSize,

@@ -5,7 +5,7 @@ import { consorcioScript } from './script.ts';
 
 const escapes: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '\t': '\\t', '\r': '\\r' };
 
-/** Rows as COPY takes them, in blocks. */
+/** Yields rows in COPY text format, in chunks of about 1 MiB. */
 function* copyText(rows: Iterable<Row>): Generator<Buffer> {
   let text = '';
   for (const row of rows) {
@@ -20,7 +20,7 @@ function* copyText(rows: Iterable<Row>): Generator<Buffer> {
   yield Buffer.from(text);
 }
 
-/** Starts a stand-in of SQL Server with the made-up base, on an empty PostgreSQL database of its own. */
+/** Starts a SQL Server stand-in with the synthetic database. `url` must name an empty PostgreSQL database. */
 export const startConsorcioSource = async ({
   url,
   port,
@@ -28,7 +28,7 @@ export const startConsorcioSource = async ({
 }: DatabaseSize & { url: string; port?: number }): Promise<SqlServerStandIn> => {
   const server = await startSqlServer({ url, port });
   try {
-    // Nearly all rows are instalments: they go past the T-SQL.
+    // Nearly all rows are instalments, so they are loaded with COPY instead of T-SQL.
     const others = tableNames.filter((table) => table !== 'Parcela');
     for await (const part of consorcioScript(size, others)) await server.run(part);
     const client = await server.pool.connect();
@@ -37,7 +37,7 @@ export const startConsorcioSource = async ({
     } finally {
       client.release();
     }
-    // The stand-in tells sizes of tables from PostgreSQL's statistics.
+    // The stand-in reports table sizes from PostgreSQL's statistics.
     await server.pool.query('ANALYZE');
     return server;
   } catch (error) {

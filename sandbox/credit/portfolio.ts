@@ -1,19 +1,19 @@
 import { addDays, type Day, daysBetween, isBusinessDay } from '../apis/calendar.ts';
 import { type Random, random } from '../random.ts';
 
-// A portfolio of working capital for companies that nobody has: each day's applications follow from the day alone, so
-// it is the same on every machine, and goes on for ever. Amounts are in reais.
+// A synthetic portfolio of working capital loans to companies. Each day's applications are derived from the
+// date alone, so the portfolio is identical on every machine and has no end date. Amounts are in reais.
 
-/** The first day on which anybody applied. */
+/** The date of the first application. */
 export const portfolioStart: Day = '2025-01-02';
 
 /**
- * From this day on trade and construction, which paid as others do, pay far worse, and a well used limit says less. No
- * variable tells of it when a company applies: only outcomes do.
+ * The start of a simulated drift: trade and construction default far more often, and credit limit usage
+ * predicts less. No application variable reveals the drift; only outcomes do.
  */
 export const shockFrom: Day = '2025-11-01';
 
-/** A contract is bad when it is more than 90 days late within so many months. */
+/** The outcome window in months. A contract is bad if it becomes more than 90 days late within it. */
 export const outcomeMonths = 6;
 
 type Application = {
@@ -26,11 +26,11 @@ type Application = {
   faturamento_mensal: number;
   meses_atividade: number;
   aprovada: boolean;
-  /** The odds with which it was approved: 1, or less for one that was under the cut-off. */
+  /** The probability of approval: 1, or less for an application below the cut-off. */
   propensao: number;
 };
 
-/** What a credit bureau says of a company: of which day, and since when it can be known. */
+/** A credit bureau's report on a company, with its reference date and the date it became available. */
 type BureauReport = {
   empresa_id: string;
   data_referencia: Day;
@@ -48,9 +48,9 @@ type CreditEvent = {
   evento_id: string;
   contrato_id: string;
   data_evento: Day;
-  /** `inadimplencia`: it is more than 90 days late. */
+  /** The event type. `inadimplencia` means more than 90 days late. */
   tipo: 'atraso_30' | 'inadimplencia' | 'quitacao';
-  /** What the contract has earned or lost by then. */
+  /** The contract's profit or loss up to the event, in reais. */
   resultado: number;
 };
 
@@ -67,7 +67,7 @@ const states = ['SP', 'SP', 'SP', 'MG', 'RJ', 'PR', 'RS', 'BA', 'PE', 'GO'] as c
 
 const uniform = (numbers: Random): number => numbers.int(0, 999_999) / 1_000_000;
 
-/** About standard normal: the sum of four uniform numbers. */
+/** Returns an approximately standard normal value, from the sum of four uniform values. */
 const normal = (numbers: Random): number =>
   Math.sqrt(3) * (uniform(numbers) + uniform(numbers) + uniform(numbers) + uniform(numbers) - 2);
 
@@ -75,7 +75,10 @@ const between = (least: number, value: number, most: number): number =>
   Math.min(most, Math.max(least, value));
 const round = (value: number, digits: number): number => Number(value.toFixed(digits));
 
-/** Christmas money is borrowed in October and November, and missed in January and February. */
+/**
+ * Seasonal effect on the log-odds of default, by month. Risk rises with Christmas borrowing and peaks in
+ * January and February.
+ */
 const season = [0.3, 0.25, 0.05, 0, 0, -0.05, 0, 0, 0, 0.1, 0.15, 0.1] as const;
 const volume = [0.8, 0.8, 1, 1, 1, 0.95, 0.95, 1, 1, 1.25, 1.3, 0.95] as const;
 
@@ -83,7 +86,7 @@ const monthOf = (day: Day): number => Number(day.slice(5, 7)) - 1;
 
 const dailyApplications = 100;
 
-/** What a company's application says of it, and the odds that it pays badly. */
+/** Generates an applicant company's attributes and its probability of default. */
 const makeCompany = (day: Day, numbers: Random) => {
   const quality = normal(numbers);
   const sector = numbers.pick(sectors);
@@ -108,7 +111,10 @@ const makeCompany = (day: Day, numbers: Random) => {
 
 type Company = ReturnType<typeof makeCompany>;
 
-/** As the bank decided before it had a model: by the bureau's score and delays; one in five of the refused is tried. */
+/**
+ * Applies the bank's pre-model policy, based on bureau score and late payments. One in five applicants below
+ * the cut-off is approved at random.
+ */
 const decideByHand = (score: number, { late }: Company, numbers: Random) => {
   const passes = score >= 510 && late <= 2;
   return { aprovada: passes || numbers.chance(0.2), propensao: passes ? 1 : 0.2 };
@@ -119,7 +125,8 @@ const makeContract = (application: Application, { badChance }: Company, numbers:
   const contrato_id = proposta_id.replace('p-', 'c-');
   const data_contrato = addDays(data_proposta, numbers.int(1, 10));
   const isBad = numbers.chance(badChance);
-  // The first instalment is due after a month, so the earliest is 90 days late after four; a few fail later.
+  // The first instalment is due after a month, so the earliest default is after four. A few good contracts
+  // default later.
   const isLate = isBad || numbers.chance(0.02);
   const failure = numbers.int(isBad ? 121 : 200, isBad ? 178 : 330);
   const event = (days: number, tipo: CreditEvent['tipo'], share: number): CreditEvent => ({
@@ -165,10 +172,10 @@ const makeCase = (day: Day, number: number): CreditCase => {
   });
   return {
     application,
-    // The second one speaks of a day before the application and came after it, when the contract went its way already:
-    // whoever looks at the day alone learns the outcome.
+    // The second report is dated before the application but published after it, and reflects the outcome. A
+    // join on the reference date alone would leak the label.
     bureau: [report(-25, -20, score), report(-5, 45, score + (made.isBad ? -250 : 20))],
-    // Not every company has an account here.
+    // Not every company has an account at the bank.
     accounts: numbers.chance(0.75)
       ? [
           {
@@ -184,7 +191,7 @@ const makeCase = (day: Day, number: number): CreditCase => {
   };
 };
 
-/** Everything that begins with the applications of one day. */
+/** Generates one day's applications, with their reports, accounts, contracts and events. */
 export const casesOf = (day: Day): readonly CreditCase[] => {
   if (day < portfolioStart || !isBusinessDay(day)) return [];
   const count = Math.round(dailyApplications * (volume[monthOf(day)] ?? 1));
@@ -192,7 +199,10 @@ export const casesOf = (day: Day): readonly CreditCase[] => {
 };
 
 type TableRule = {
-  /** The column that says on which day a row can be known: so many days after the application, at the earliest and last. */
+  /**
+   * The column with the date on which a row becomes known. `after` is that date's range in days relative to
+   * the application.
+   */
   readonly day: string;
   readonly after: readonly [number, number];
   readonly of: (one: CreditCase) => readonly object[];
@@ -210,7 +220,7 @@ export type CreditTable = keyof typeof tables;
 
 export const isCreditTable = (name: string): name is CreditTable => Object.hasOwn(tables, name);
 
-/** The rows of a table that became known from one day to another, both included, in a fixed order. */
+/** Returns a table's rows that became known between `from` and `to` inclusive, in a fixed order. */
 export const creditRows = (table: CreditTable, from: Day, to: Day): object[] => {
   const { after } = tables[table];
   const first = addDays(from, -after[1]);
@@ -218,7 +228,7 @@ export const creditRows = (table: CreditTable, from: Day, to: Day): object[] => 
   return rowsOf(table, days.flatMap(casesOf), from, to);
 };
 
-/** The same of cases that are made already. */
+/** Like `creditRows`, but for cases that are already generated. */
 export const rowsOf = (table: CreditTable, cases: readonly CreditCase[], from: Day, to: Day): object[] => {
   const { day, of }: TableRule = tables[table];
   return cases.flatMap(of).filter((row) => {

@@ -33,7 +33,7 @@ export const registerDemo = (sandbox: Command, context: CliContext): void => {
           );
       const api = `http://127.0.0.1:${config.LASTRO_PORT}`;
       const [{ steps }, { signIn }] = await Promise.all([import('./steps.ts'), import('./session.ts')]);
-      // Nothing is written unless the API accepts the sandbox's people.
+      // Check that the API accepts the sandbox's users before writing anything.
       await (await signIn(api, 'ana.operadora'))('GET', '/v1/areas');
       const demo = { context, db: await context.postgres(), api, days };
       const made: { part: string; made: string | null }[] = [];

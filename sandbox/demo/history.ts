@@ -56,7 +56,7 @@ const openPastDesk = (parts: Parts) => {
   return { time, deps, readerFor, [Symbol.asyncDispose]: decisions.close };
 };
 
-/** Office hours in São Paulo on the past days, oldest first; few on weekends. */
+/** Returns random office-hour times in São Paulo over the past days, oldest first, with fewer on weekends. */
 const instantsOf = (days: number, chance: ReturnType<typeof random>): Date[] =>
   Array.from({ length: days }, (_, index) => {
     const midnight = Date.parse(startOfDay(dayInBrazil(new Date(Date.now() - (days - index) * 24 * hourMs))));

@@ -15,7 +15,7 @@ import { lastContract, placeTodaysOrders, requestReports } from './today.ts';
 
 export type Demo = { context: CliContext; db: Pool; api: string; days: number };
 
-/** One part of the demo. `run` returns what it made, or null if that was there already. */
+/** One part of the demo. Returns a summary of what it created, or null if the data already exists. */
 type Step = (demo: Demo) => Promise<string | null>;
 
 const program = fileURLToPath(new URL('../../src/entry/lastro.ts', import.meta.url));
@@ -134,5 +134,5 @@ const migration: Step = async (demo) => {
   return 'the consórcio database migrated and validated';
 };
 
-/** In the order in which they run: the slow ones last. */
+/** The demo's steps in execution order, with the slow ones last. */
 export const steps = { orders, reports, companies, migration, models } satisfies Record<string, Step>;

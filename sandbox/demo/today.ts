@@ -5,7 +5,7 @@ import { sandboxCases, undeterminedCases } from '../cases.ts';
 import { demoPerson } from '../demo-people.ts';
 import type { Session } from './session.ts';
 
-/** The sandbox cases worth looking at, by the start of their names. */
+/** Name prefixes of the sandbox cases that the demo shows. */
 const shown = [
   'mandate in force',
   'person of 16 with both parents',
@@ -21,7 +21,7 @@ const shown = [
   'joint signature',
 ];
 
-/** The contract of the last order, by which a second run finds that the orders are there. */
+/** The last order's contract id, by which a second run detects that the orders exist. */
 export const lastContract = `CCB-HOJE-${shown.length}`;
 
 const waitForDecision = async (session: Session, orderKey: string): Promise<OrderView> => {

@@ -2,7 +2,7 @@ import { planCollations } from '../../src/migrate/tsql/collations.ts';
 
 export const defaultCollation = 'Latin1_General_CI_AS';
 
-/** The stand-in's clock is in Brasília. */
+/** The stand-in's UTC offset: Brasília time. */
 export const utcOffset = '-03:00';
 
 const collations = Object.entries(planCollations).map(
@@ -10,7 +10,7 @@ const collations = Object.entries(planCollations).map(
     `CREATE COLLATION sys.${name} (provider = icu, locale = '${locale}', deterministic = false);`,
 );
 
-/** Views of the catalog for which a script has no statement. */
+/** Catalog views that stay empty, because no supported statement fills them. */
 const unusedViews = `
   CREATE TABLE sys.assemblies (name text, is_user_defined smallint);
   CREATE TABLE sys.xml_schema_collections (xml_collection_id integer, name text);
@@ -18,7 +18,10 @@ const unusedViews = `
   CREATE TABLE sys.database_principals (principal_id integer, name text, is_fixed_role smallint);
   CREATE TABLE sys.fulltext_indexes (object_id integer);`;
 
-/** The one login has every permission that no REVOKE or DENY has withheld. Object 0 is the database. */
+/**
+ * Emulates permissions: the single login has all that no REVOKE or DENY has withheld. Object 0 is the
+ * database.
+ */
 const security = `
   CREATE TABLE sys.withheld (permission_name text, object_id integer, state text);
   CREATE VIEW sys.database_permissions AS
@@ -32,7 +35,7 @@ const security = `
   CREATE TABLE sys.security_predicates (object_id integer, target_object_id integer, predicate_type integer);
   CREATE VIEW sys.security_policies AS SELECT object_id, name, 1 - is_disabled AS is_enabled FROM sys.objects WHERE type = 'SP';`;
 
-/** Between the text in which some types are stored and PostgreSQL's own types. */
+/** Functions that convert between types stored as text and native PostgreSQL types. */
 const conversions = `
   CREATE FUNCTION sys.instant(text) RETURNS timestamptz LANGUAGE sql IMMUTABLE RETURN regexp_replace($1, '(\\.\\d{6})\\d', '\\1')::timestamptz;
   CREATE FUNCTION sys.datetime2_value(text) RETURNS timestamp LANGUAGE sql IMMUTABLE RETURN left($1, 26)::timestamp;
@@ -124,7 +127,10 @@ export const catalogueSql = `
   INSERT INTO sys.schemas VALUES (1, 'dbo');
   ${collations.join(' ')} ${unusedViews} ${security} ${conversions}`;
 
-/** Runs at every start, so that it also reaches a database that an earlier release prepared. */
+/**
+ * Catalog additions that run at every start, so that they also apply to a database created by an earlier
+ * release.
+ */
 export const catalogueAdditionsSql = `
   ALTER TABLE sys.state ADD IF NOT EXISTS ansi_nulls boolean DEFAULT true, ADD IF NOT EXISTS compatibility_level integer DEFAULT 140;
   CREATE TABLE IF NOT EXISTS sys.sql_modules (object_id integer, uses_ansi_nulls smallint);
@@ -147,7 +153,7 @@ export const catalogueAdditionsSql = `
         to_char($1::text::timestamp, CASE style WHEN 126 THEN 'YYYY-MM-DD"T"HH24:MI:SS.MS' ELSE 'Mon DD YYYY HH12:MIAM' END)
       ELSE $1::text END $$;`;
 
-/** [MS-TDS] and sys.types give base types these numbers. */
+/** The ids of base types in [MS-TDS] and sys.types. */
 export const typeNumbers: Readonly<Record<string, number>> = {
   image: 34,
   text: 35,

@@ -49,7 +49,7 @@ const noteIndex = (
     ],
   );
 
-/** `CREATE INDEX`. Only ordinary indexes exist outside the catalog. */
+/** Emulates `CREATE INDEX`. Only ordinary indexes are built; other kinds exist only in the catalog. */
 export const createIndex = async (db: Db, path: readonly string[], index: DeclaredIndex): Promise<void> => {
   const object = await objectId(db, path);
   const filter = index.filter === undefined ? 'true' : await conditionSql(db, object, index.filter);
@@ -62,7 +62,7 @@ export const createIndex = async (db: Db, path: readonly string[], index: Declar
   await noteIndex(db, object, index);
 };
 
-/** `ALTER INDEX … DISABLE` */
+/** Emulates `ALTER INDEX … DISABLE`. */
 export const disableIndex = async (db: Db, path: readonly string[], name: string): Promise<void> => {
   const object = await objectId(db, path);
   await db.query(`DROP INDEX IF EXISTS ${pathSql([...path.slice(0, -1), `${object} ${name}`])}`);
@@ -101,7 +101,10 @@ const noteForeignKey = async (
     ],
   );
 
-/** A key, check or foreign key. What PostgreSQL cannot enforce is only in the catalog. */
+/**
+ * Adds a key, check or foreign key. A constraint that PostgreSQL cannot enforce is only recorded in the
+ * catalog.
+ */
 export const addConstraint = async (
   db: Db,
   path: readonly string[],

@@ -1,17 +1,17 @@
 import { unquoted } from '../../src/migrate/tsql/tokens.ts';
 import { isWord, type Node, sourceText, splitAtCommas, treeOf } from './dialect.ts';
 
-// Reads CREATE TABLE and ALTER TABLE … ADD as far as scripts that people write or export use them.
+// Parses the subset of CREATE TABLE and ALTER TABLE … ADD that hand-written and exported scripts use.
 
 const features = ['masked', 'encrypted', 'generated', 'persisted'] as const;
 
 export type DeclaredColumn = {
   readonly name: string;
-  /** `decimal(28,13)`. Of a computed column: that of its CAST, or else a guess. */
+  /** The T-SQL type, such as `decimal(28,13)`. A computed column gets the type of its CAST, or else `int`. */
   readonly type: string;
   readonly nullable: boolean;
   readonly identity: { readonly seed: string; readonly increment: string } | undefined;
-  /** T-SQL, as are the others. */
+  /** The default expression, in T-SQL, like `computed`. */
   readonly default: string | undefined;
   readonly computed: string | undefined;
   readonly collation: string | undefined;
@@ -25,7 +25,7 @@ export type DeclaredConstraint = {
   readonly references?: { readonly table: readonly string[]; readonly columns: readonly string[] };
   readonly onDelete?: string;
   readonly check?: string;
-  /** Added WITH NOCHECK. */
+  /** Whether the constraint was added WITH NOCHECK. */
   readonly isUnchecked?: boolean;
 };
 
@@ -38,10 +38,10 @@ export type DeclaredTable = {
   readonly history?: readonly string[] | undefined;
 };
 
-/** Nodes without the spaces between them. */
+/** Removes whitespace nodes. */
 const dense = (nodes: readonly Node[]): Node[] => nodes.filter(({ kind }) => kind !== 'space');
 
-/** `[dbo].[Parcela]` from `at` on: its parts, and where it ends. */
+/** Parses a dotted name such as `[dbo].[Parcela]` at index `at`. Returns its parts and the index after it. */
 export const pathAt = (nodes: readonly Node[], at: number): { path: string[]; end: number } => {
   const path = [unquoted(sourceText(nodes[at] ?? missing))];
   let end = at + 1;
@@ -72,7 +72,7 @@ const referencesAt = (nodes: readonly Node[], at: number): Partial<DeclaredConst
   };
 };
 
-/** A constraint of a table, or undefined where the part declares a column. */
+/** Parses a table constraint. Returns undefined if the part declares a column. */
 const constraintOf = (part: readonly Node[]): DeclaredConstraint | undefined => {
   const named = isWord(part[0], 'constraint');
   const name = named ? unquoted(sourceText(part[1] ?? missing)) : undefined;
@@ -86,7 +86,7 @@ const constraintOf = (part: readonly Node[]): DeclaredConstraint | undefined => 
   return { name, kind: 'foreign key', columns: namesIn(group), ...referencesAt(nodes, at + 1) };
 };
 
-/** What a column's own words say of the table. */
+/** Returns the constraints declared inline in a column definition. */
 const ownConstraints = (column: string, nodes: readonly Node[]): DeclaredConstraint[] =>
   nodes.flatMap((node, at): DeclaredConstraint[] => {
     const named = isWord(nodes[at - 2], 'constraint')
@@ -169,7 +169,7 @@ const columnOf = (part: readonly Node[]): { column: DeclaredColumn; constraints:
   };
 };
 
-/** `CREATE TABLE …`. */
+/** Parses a `CREATE TABLE` statement. */
 export const parseCreateTable = (statement: string): DeclaredTable => {
   const nodes = dense(treeOf(statement));
   const { path, end } = pathAt(nodes, 2);
@@ -201,7 +201,7 @@ export const parseCreateTable = (statement: string): DeclaredTable => {
   };
 };
 
-/** `ALTER TABLE … ADD` of constraints and defaults. */
+/** Parses an `ALTER TABLE … ADD` statement with constraints and defaults. */
 export const parseAdditions = (
   statement: string,
 ): { path: string[]; constraints: DeclaredConstraint[]; defaults: { column: string; value: string }[] } => {

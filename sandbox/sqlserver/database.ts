@@ -9,11 +9,11 @@ import { statementsOf } from './statements.ts';
 
 /** A stand-in of SQL Server 2017 that keeps its rows in PostgreSQL. */
 export type SqlServerStandIn = {
-  /** For `lastro migrate`: any login is let in. */
+  /** The connection URL for `lastro migrate`. Any login is accepted. */
   readonly url: string;
   /** Runs T-SQL: tables, keys, views, rows. `GO` ends a batch. */
   readonly run: (script: string) => Promise<void>;
-  /** Its rows, in schema `dbo`, for whoever wants to change them below it. */
+  /** The backing PostgreSQL database, for changing the rows in schema `dbo` directly. */
   readonly pool: pg.Pool;
   readonly close: () => Promise<void>;
 };
@@ -47,16 +47,18 @@ const openSessions = (pool: pg.Pool) => {
 };
 
 export type StandInOptions = {
-  /** May answer a query in the database's place, or keep what that answers to `ask`. */
+  /**
+   * Intercepts a query. It may return its own response, or call `ask` to run the query and cache the result.
+   */
   readonly recorded?: (
     sql: string,
     ask: (instead?: string) => Promise<ResultSet>,
   ) => Promise<Iterable<Buffer> | ResultSet | undefined>;
-  /** Told how many table rows each query has touched. */
+  /** Called with the number of table rows that each query scanned. */
   readonly scanned?: (rows: number) => void;
 };
 
-/** Starts one on a PostgreSQL database of its own, which is prepared if it is new. */
+/** Starts the stand-in on a dedicated PostgreSQL database, creating the emulated catalog if it is missing. */
 export const startSqlServer = async ({
   url,
   port,
@@ -92,7 +94,7 @@ export const startSqlServer = async ({
         await sessions.beginSnapshot(session);
         return beginTransactionResponse;
       }
-      // A driver's first batch sets options of its session, which must not change those of a script.
+      // Ignore a driver's initial session options, which must not override those that a script set.
       if (/^set ansi_nulls/i.test(sql)) return undefined;
       await run(sql);
       return undefined;

@@ -1,8 +1,8 @@
 import { unquoted } from '../../src/migrate/tsql/tokens.ts';
 import { nameSql, storageType } from './storage.ts';
 
-// Rewrites the statements that scripts and `lastro migrate` send, word for word, so that PostgreSQL can run them on the
-// stand-in's tables. It knows no grammar and no types.
+// Rewrites the T-SQL that scripts and `lastro migrate` send, token by token, so that PostgreSQL can run it on
+// the stand-in's tables. There is no parser and no type checking.
 
 export type Token = { readonly kind: 'space' | 'word' | 'name' | 'text' | 'other'; readonly text: string };
 
@@ -27,7 +27,7 @@ export const treeOf = (sql: string): Node[] => {
       levels.at(-1)?.push({ kind: 'group', nodes });
     } else levels.at(-1)?.push(token);
   }
-  // A parenthesis that nobody closed: the text is cut off, and its draft is one for a person anyway.
+  // Unclosed parentheses mean truncated SQL, so their contents are simply flattened.
   return levels.flat();
 };
 
@@ -37,7 +37,7 @@ export const isWord = (node: Node | undefined, ...words: string[]): boolean =>
 const isSymbol = (node: Node | undefined, symbol: string): boolean =>
   node?.kind === 'other' && node.text === symbol;
 
-/** The arguments of a call. */
+/** Splits nodes at top-level commas, such as the arguments of a call. */
 export const splitAtCommas = (nodes: readonly Node[]): Node[][] => {
   const parts: Node[][] = [[]];
   for (const node of nodes)
@@ -60,7 +60,7 @@ const cast = (value: string, type: string): string => {
   const [, hex] = /^'\\x(\w*)'::bytea$/.exec(value) ?? [];
   if (hex !== undefined && type.startsWith('nvarchar'))
     return `'${Buffer.from(hex, 'hex').toString('utf16le').replaceAll("'", "''")}'`;
-  // Stored as text, with a space before the time and before the offset.
+  // These types are stored as text, with a space before the time and before the offset.
   const spaced = /^date/.test(type)
     ? value.replace(/^('[\d-]+)T([\d:.]+)/, '$1 $2 ').replace(" '", "'")
     : value;
@@ -73,7 +73,7 @@ const calls: Readonly<Record<string, Call>> = {
   isnull: (args) => `coalesce(${args.join(', ')})`,
   getdate: () => 'localtimestamp(3)',
   newid: () => 'gen_random_uuid()',
-  // Trailing blanks do not count in T-SQL.
+  // T-SQL's LEN ignores trailing spaces.
   len: ([text]) => `length(rtrim(${text}))`,
   count_big: ([value]) => `count(${value})`,
   datediff: ([part, from, to]) =>
@@ -86,14 +86,17 @@ const calls: Readonly<Record<string, Call>> = {
 
 const isSpace = (node: Node | undefined): boolean => node?.kind === 'space';
 
-/** Whether a `+` joins texts: those that have one of them as a literal beside it are known. */
+/**
+ * Returns whether a `+` concatenates strings. This is detected only if an adjacent operand is a string
+ * literal.
+ */
 const isJoin = (nodes: readonly Node[], at: number): boolean =>
   [
     nodes.slice(0, at).findLast((node) => !isSpace(node)),
     nodes.slice(at + 1).find((node) => !isSpace(node)),
   ].some((node) => node?.kind === 'text');
 
-/** A statement for PostgreSQL. */
+/** Translates a T-SQL statement to PostgreSQL. */
 export const translate = (sql: string): string => {
   const renderCast = (nodes: readonly Node[]): string => {
     const as = nodes.findLastIndex((node) => isWord(node, 'as'));
@@ -111,13 +114,15 @@ export const translate = (sql: string): string => {
     );
   };
 
-  /** `SELECT TOP (10) …` has its limit at the end in PostgreSQL. Answers the limit and how many nodes say it. */
+  /**
+   * Parses `TOP (10)`, which becomes a trailing LIMIT. Returns the limit and the number of nodes consumed.
+   */
   const topAt = (nodes: readonly Node[], at: number): { limit: string; size: number } => {
     const rest = nodes.slice(at + 1);
     const count = rest.findIndex((node) => node.kind !== 'space');
     const limit = sourceText(rest[count] ?? { kind: 'space', text: '' }).replace(/^\((.*)\)$/s, '$1');
     const next = rest.findIndex((node, index) => index > count && node.kind !== 'space');
-    // TOP 100 PERCENT is written to have ORDER BY in a view, and limits nothing.
+    // TOP 100 PERCENT only allows ORDER BY in a view, and limits nothing.
     return isWord(rest[next], 'percent') ? { limit: '', size: next + 2 } : { limit, size: count + 2 };
   };
 
@@ -129,7 +134,7 @@ export const translate = (sql: string): string => {
       if (!node) break;
       const next = nodes[at + 1];
       if (node.kind === 'group') text += `(${render(node.nodes)})`;
-      // A backslash before a line break continues the constant.
+      // A backslash before a line break continues the string literal.
       else if (node.kind === 'text') text += node.text.replace(/^N/i, '').replace(/\\\r?\n/g, '');
       else if (node.kind === 'name' || (node.kind === 'word' && isSymbol(next, '.'))) {
         text += nameSql(unquoted(node.text));
@@ -154,7 +159,7 @@ export const translate = (sql: string): string => {
   return render(treeOf(sql));
 };
 
-/** Words that a parenthesis may follow, and that are no calls. */
+/** Keywords that may precede a parenthesis without being a function call. */
 const beforeGroups = (
   'in as and or not on where from join apply select exists values then else when case by having over union all any with ' +
   'between like top distinct is null using into intersect except'

@@ -1,10 +1,10 @@
 import { partsOf } from '../../src/migrate/plan/types.ts';
 import { StandInError } from './errors.ts';
 
-// Values in SQL Server's own bytes ([MS-TDS] 2.2.5), from the text that PostgreSQL prints. Written from the specification and
-// apart from the product's decoder, so that each can show a mistake of the other.
+// Encodes PostgreSQL's text output in SQL Server's wire format ([MS-TDS] 2.2.5). It is written from the
+// specification, independently of the product's decoder, so that each can reveal the other's bugs.
 
-/** A column's type as COLMETADATA tells it, and how its values travel; null is NULL. */
+/** A column's COLMETADATA type info and the encoder for its values. A null value is SQL NULL. */
 export type Encoding = { readonly info: Buffer; readonly encode: (value: string | null) => Buffer };
 
 const little = (value: bigint | number, size: number): Buffer => {
@@ -29,7 +29,10 @@ const latin850 = [0x09, 0x04, 0xd0, 0x00, 0x31];
 
 const nullParts = Buffer.alloc(8, 255);
 
-/** Lengths over 8,000 bytes travel in parts. */
+/**
+ * Returns the encoding of a variable-length type. Without a `length`, as for `max` types, values are sent in
+ * chunks.
+ */
 const variable = (
   type: number,
   length: number | undefined,
@@ -42,7 +45,7 @@ const variable = (
     const bytes = encode(value);
     if (length !== undefined) return Buffer.concat([little(bytes.length, 2), bytes]);
     const parts: Buffer[] = [little(bytes.length, 8)];
-    // In several parts, as a server sends what is longer than a packet.
+    // Split the value into chunks, as a real server does with values longer than a packet.
     for (let at = 0; at < bytes.length; at += 30_000) {
       const part = bytes.subarray(at, at + 30_000);
       parts.push(little(part.length, 4), part);
@@ -51,7 +54,7 @@ const variable = (
   },
 });
 
-/** Two private characters stand for what PostgreSQL, which keeps the rows, can't hold: U+0000 and half a surrogate pair. */
+/** Private-use characters that represent what PostgreSQL cannot store: U+0000 and a lone surrogate. */
 export const nulStandIn = '\ue000';
 export const halfStandIn = '\ue001';
 
@@ -93,7 +96,7 @@ const datetime2 = (scale: number) =>
     return Buffer.concat([little(clock(time, scale), clockSize(scale)), little(dayNumber(day), 3)]);
   });
 
-/** `2026-12-17 10:00:00.1234567 -03:00`; what travels is UTC, and the offset in minutes. */
+/** Encodes a value such as `2026-12-17 10:00:00.1234567 -03:00` as UTC plus the offset in minutes. */
 const datetimeOffset = (scale: number) =>
   sized([0x2b, scale], (value) => {
     const [day = '', time = '0', zone = '+00:00'] = value.split(' ');
@@ -121,7 +124,10 @@ const datetime = (size: 4 | 8) =>
     return Buffer.concat([little(days, 4), little(threeHundredths, 4)]);
   });
 
-/** PostgreSQL keeps some types in wider ones. Only `tinyint`, of one byte, has no sign. */
+/**
+ * Checks for overflow, because PostgreSQL stores some types in wider ones. Only the one-byte `tinyint` is
+ * unsigned.
+ */
 const inRange = (value: bigint, size: number): bigint => {
   if (value === (size === 1 ? BigInt.asUintN : BigInt.asIntN)(size * 8, value)) return value;
   throw new StandInError(8115, 'Arithmetic overflow error.');
@@ -161,7 +167,10 @@ const guid = sized([0x24, 16], (value) => {
 
 const bytea = (value: string): Buffer => Buffer.from(value.replace(/^\\x/, ''), 'hex');
 
-/** `text`, `ntext` and `image`: a pointer and a timestamp come before the value, the table's name before all values. */
+/**
+ * Encodes `text`, `ntext` and `image`: the metadata includes a table name, and each value follows a pointer
+ * and a timestamp.
+ */
 const long = (type: number, collation: readonly number[], encode: (value: string) => Buffer): Encoding => ({
   info: Buffer.concat([
     Buffer.of(type),
@@ -179,7 +188,10 @@ const long = (type: number, collation: readonly number[], encode: (value: string
 
 const xml: Encoding = { info: Buffer.of(0xf1, 0), encode: variable(0, undefined, [], utf16).encode };
 
-/** How a column of a type travels. @throws Error for a type that this server does not play */
+/**
+ * Returns the wire encoding of a T-SQL type.
+ * @throws Error if the stand-in does not support the type
+ */
 export const encodingOf = (type: string, collation?: string | null): Encoding => {
   const { name, args } = partsOf(type);
   const [first = '', second = '0'] = args;

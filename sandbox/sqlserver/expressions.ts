@@ -31,7 +31,7 @@ const environment: Environment = {
   sequence: (path) => ({ target: path.map((part) => quoted(part.toLowerCase())).join('.'), type: 'bigint' }),
 };
 
-/** A stored column in the form that the translator expects of a target's. */
+/** Converts a stored column to the form in which the translator expects a migrated column. */
 const loaded = ({ name, type, collation }: StoredColumn, prefix = ''): OutputColumn => {
   const sql = `${prefix}${quoted(name.toLowerCase())}`;
   const column = { name, type, collation: collation ?? undefined };
@@ -50,7 +50,10 @@ const stored = (value: Typed): string => {
   return hasHundredNanoseconds(value.type) ? `sys.iso_text(${value.sql})` : value.sql;
 };
 
-/** An expression over a table's columns. `type`: of the column that stores it. Undefined if it cannot be translated. */
+/**
+ * Translates an expression over a table's columns, or returns undefined if that fails. `type` is the type of
+ * the column that stores the result.
+ */
 export const expressionSql = (
   definition: string,
   columns: readonly StoredColumn[],
@@ -67,7 +70,10 @@ export const expressionSql = (
   return result instanceof Error ? undefined : result;
 };
 
-/** A SELECT or the body of a view, with the T-SQL types of its columns. @throws UntranslatableError */
+/**
+ * Translates a SELECT or a view's body, and returns the T-SQL types of its columns.
+ * @throws UntranslatableError
+ */
 export const selectSql = async (db: Db, sql: string): Promise<{ sql: string; columns: StoredColumn[] }> => {
   const { rows } = await db.query<{ path: string; columns: StoredColumn[] }>(
     `SELECT lower(s.name || '.' || o.name) AS path,

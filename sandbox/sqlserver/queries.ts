@@ -12,7 +12,7 @@ const version = 'Microsoft SQL Server 2017 (stand-in of the sandbox) - 14.0.1000
 const column = String.raw`(\[(?:[^\]]|\]\])+\])`;
 const table = String.raw`(\[[^\]]+\]\.\[[^\]]+\])`;
 
-/** What stands for the server's own variables, hints and methods. */
+/** Replaces or removes SQL Server's built-in variables, table hints and type methods. */
 const ownWords = (sql: string): string =>
   sql
     .replaceAll(/@@version/gi, `'${version}'`)
@@ -20,7 +20,7 @@ const ownWords = (sql: string): string =>
     .replaceAll(/ WITH \(FORCESEEK\)|\.(ToString|STAsText|AsTextZM)\(\)/g, '')
     .replaceAll(new RegExp(`${column}\\.STSrid`, 'g'), 'srid($1)');
 
-/** CHANGETABLE has one row for each key that changed. */
+/** Rewrites CHANGETABLE as a subquery with one row per changed key. */
 const withChanges = async (db: Db, sql: string): Promise<string> => {
   const [call, name, since] = /CHANGETABLE\s*\(\s*CHANGES\s+(.+?)\s*,\s*(\d+)\s*\)/i.exec(sql) ?? [];
   if (call === undefined) return sql;
@@ -41,7 +41,7 @@ const withChanges = async (db: Db, sql: string): Promise<string> => {
   );
 };
 
-/** Rejects what SQL Server rejects and PostgreSQL would answer. */
+/** Rejects queries that SQL Server rejects but PostgreSQL would accept. */
 const checkQuery = async (db: Db, sql: string, isSnapshot: boolean): Promise<void> => {
   const [, name] = new RegExp(`(?:FROM|JOIN|CHANGES) ${table}`).exec(sql) ?? [];
   if (name === undefined) return;
@@ -67,7 +67,7 @@ const checkQuery = async (db: Db, sql: string, isSnapshot: boolean): Promise<voi
 
 const rowsAtOnce = 20_000;
 
-/** Every value as PostgreSQL prints it. */
+/** Type parsers that leave every value in PostgreSQL's text format. */
 const asText = { getTypeParser: () => (value: string) => value } as unknown as pg.CustomTypesConfig;
 
 const columnsOf = async (db: Db, fields: readonly pg.FieldDef[]): Promise<ResultColumn[]> => {
@@ -81,7 +81,7 @@ const columnsOf = async (db: Db, fields: readonly pg.FieldDef[]): Promise<Result
   );
   return fields.map(({ name }, at) => {
     const { declared, collation, type } = rows[at] ?? { declared: null, collation: null, type: 'text' };
-    // These travel as text, because `ownWords` drops the methods that convert them.
+    // These types are sent as text, because `ownWords` drops the methods that convert them.
     const own = /^(hierarchyid|geo|sql_variant)/.test(declared ?? '') ? 'nvarchar(max)' : declared;
     return { name, encoding: encodingOf(own ?? sourceType(type), collation) };
   });
@@ -94,7 +94,7 @@ const rowsScanned = async (db: Db): Promise<number> => {
   return Number(rows[0]?.count);
 };
 
-/** A connection in a transaction. `end` undoes what the query did to it. */
+/** A connection inside a transaction. `end` rolls back the query's effects. */
 export type Lease = {
   readonly client: pg.PoolClient;
   readonly end: () => Promise<void>;

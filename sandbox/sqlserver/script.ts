@@ -7,7 +7,7 @@ import { StandInError } from './errors.ts';
 import { nameSql, objectId, pathSql, registerObject } from './storage.ts';
 import { createTable, createView, setDefault } from './tables.ts';
 
-/** Statements that a script needs for a real server and that mean nothing here. */
+/** Statements that only a real server needs, which the stand-in ignores. */
 const ignored =
   /^(use|set|print|exec|execute|declare|bulk|begin|commit|end|dbcc|checkpoint|go|(create|alter|drop) (database|xml schema|fulltext))\b/i;
 
@@ -111,7 +111,7 @@ const insert: Handler = async (db, [table = '', rest = '']) => {
   );
 };
 
-/** Only in the catalog: it is never run. */
+/** Returns a handler that records an object in the catalog without making it executable. */
 const catalogued =
   (type: string): Handler =>
   (db, [name = ''], definition) =>
@@ -122,7 +122,7 @@ const setState =
   (db, [word = '']) =>
     db.query(`UPDATE sys.state SET ${column} = $1`, [on.test(word)]);
 
-/** Settings, which also a read-only database accepts. */
+/** Statements that change settings, which even a read-only database accepts. */
 const settings: readonly (readonly [RegExp, Handler])[] = [
   [statement('alter database \\S+ set (read_only|read_write)'), setState('is_read_only', /only/i)],
   [

@@ -3,17 +3,18 @@ import { createServer, type Socket } from 'node:net';
 import type { Encoding } from './encode.ts';
 import { StandInError } from './errors.ts';
 
-// The server's side of SQL Server's protocol ([MS-TDS]), without TLS: enough for drivers to log in and ask.
+// The server side of SQL Server's protocol ([MS-TDS]), without TLS: enough for drivers to log in and run
+// queries.
 
 export type ResultColumn = { readonly name: string; readonly encoding: Encoding };
 
-/** The result of a batch: rows in blocks, or nothing. */
+/** The result of a batch: its columns, and its rows in blocks. */
 export type ResultSet = {
   readonly columns: readonly ResultColumn[];
   readonly rows: AsyncIterable<readonly (readonly (string | null)[])[]>;
 };
 
-/** What a client asked for when it logged in. */
+/** The options that a client requested at login. */
 export type Login = {
   readonly packetSize: number;
   readonly wantsEncryption: boolean;
@@ -31,7 +32,7 @@ const word = (value: number): Buffer => Buffer.of(value & 255, value >> 8);
 const wide = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const shortText = (text: string): Buffer => Buffer.concat([Buffer.of(text.length), wide(text)]);
 const longText = (text: string): Buffer => Buffer.concat([word(text.length), wide(text)]);
-/** Tokens whose length stands behind their first byte. */
+/** Builds a TDS token: a type byte, a two-byte length and the body. */
 const token = (type: number, ...parts: Buffer[]): Buffer => {
   const body = Buffer.concat(parts);
   return Buffer.concat([Buffer.of(type), word(body.length), body]);
@@ -101,10 +102,10 @@ export async function* resultSetBytes({ columns, rows }: ResultSet): AsyncGenera
   yield done(count);
 }
 
-/** The SQL of a batch stands behind its headers, whose length is told first. */
+/** Extracts a batch's SQL, which follows the length-prefixed headers. */
 const sqlOf = (body: Buffer): string => body.toString('utf16le', body.readUInt32LE(0));
 
-/** The client's messages: packets with a header of eight bytes, the last one marked. */
+/** Reassembles client messages from packets. Each packet has an eight-byte header that flags the last one. */
 async function* messagesOf(socket: Socket): AsyncGenerator<{ type: number; body: Buffer }> {
   let waiting: Buffer = Buffer.alloc(0);
   let parts: Buffer[] = [];
@@ -122,7 +123,7 @@ async function* messagesOf(socket: Socket): AsyncGenerator<{ type: number; body:
   }
 }
 
-/** A client that hangs up in the middle of an answer never drains the socket. */
+/** Waits for `drain`. Rejects if the client disconnects, because the socket would then never drain. */
 const drained = (socket: Socket): Promise<void> =>
   new Promise((resolve, reject) => {
     const hungUp = (): void => reject(new Error('the client has closed the connection'));
@@ -133,7 +134,7 @@ const drained = (socket: Socket): Promise<void> =>
     });
   });
 
-/** Cuts an answer into packets. The header's last bytes count them, and mean nothing to clients. */
+/** Sends a response in packets. The header's packet counter is constant, because clients ignore it. */
 const sendAnswer = async (
   socket: Socket,
   packetSize: number,
@@ -159,7 +160,10 @@ const sendAnswer = async (
   await send(waiting, true);
 };
 
-/** Version 14.0.1000; no encryption: the server is on this machine, and what it holds is made up. */
+/**
+ * The PRELOGIN response: version 14.0.1000, without encryption, because the server is local and its data
+ * synthetic.
+ */
 const preloginAnswer = Buffer.of(0, 0, 11, 0, 6, 1, 0, 17, 0, 1, 0xff, 14, 0, 3, 0xe8, 0, 0, 2);
 
 /** The ENCRYPTION option of a PRELOGIN message ([MS-TDS] 2.2.6.5): 1 is on, 3 required. */
@@ -169,7 +173,10 @@ const wantsEncryption = (body: Buffer): boolean => {
   return false;
 };
 
-/** Serves on 127.0.0.1. Any login is let in; `answer` gives undefined for a batch without rows, or the bytes themselves. */
+/**
+ * Serves TDS on 127.0.0.1 and accepts any login. `answer` returns a result set, raw bytes, or undefined for a
+ * batch without rows.
+ */
 export const serveTds = async ({
   port = 0,
   answer,

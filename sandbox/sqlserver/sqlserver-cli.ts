@@ -14,7 +14,9 @@ Examples:
   $ npx lastro sandbox consorcio > consorcio.sql
   $ npx lastro sandbox sqlserver consorcio.sql`;
 
-/** Emulates a SQL Server on 127.0.0.1, on a new PostgreSQL database with this name, until the command is stopped. */
+/**
+ * Emulates SQL Server on 127.0.0.1, backed by a recreated PostgreSQL database, until the command is stopped.
+ */
 export const emulateSqlServer = async (
   context: CliContext,
   { database, port }: { database: string; port: number },
@@ -22,7 +24,7 @@ export const emulateSqlServer = async (
   begun: (server: SqlServerStandIn) => Promise<void>,
 ): Promise<void> => {
   const place = { host: '127.0.0.1', port, what: 'the SQL Server', advice: '--port' };
-  // Before the rows of one that is running are thrown away.
+  // Check the port first, so that a running emulator's database is not dropped.
   const fault = await listenError(place.host, port);
   if (fault) throw describePortError(fault, place);
   const pool = await context.postgres();
@@ -39,7 +41,7 @@ export const emulateSqlServer = async (
   }
 };
 
-/** `lastro sandbox sqlserver` */
+/** Registers `lastro sandbox sqlserver`. */
 export const registerSqlServer = (sandbox: Command, context: CliContext): void => {
   sandbox
     .command('sqlserver')

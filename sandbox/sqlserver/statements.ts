@@ -5,7 +5,10 @@ const starters =
     ' ',
   );
 
-/** Whether a statement begins at this word. T-SQL needs no semicolons, so it is one that begins a line. */
+/**
+ * Returns whether a statement starts at this node. T-SQL needs no semicolons, so this looks for a keyword at
+ * the start of a line.
+ */
 const begins = (nodes: readonly Node[], at: number, current: string): boolean => {
   const [before, node, after] = [nodes[at - 1], nodes[at], nodes[at + 2]];
   if (before?.kind !== 'space' || !before.text.includes('\n') || !isWord(node, ...starters)) return false;
@@ -24,7 +27,7 @@ const split = (batch: string): string[] => {
   return statements.map((each) => each.trim()).filter((each) => each !== '');
 };
 
-/** Scripts use IF to drop what an earlier run left, so what it guards is skipped. */
+/** Removes IF statements and their bodies. Scripts use them to drop objects left by an earlier run. */
 const unconditional = (statements: readonly string[]): string[] => {
   const kept: string[] = [];
   for (let at = 0; at < statements.length; at++) {

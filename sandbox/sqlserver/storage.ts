@@ -4,9 +4,13 @@ import { hasHundredNanoseconds, partsOf, targetType } from '../../src/migrate/pl
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import { typeNumbers } from './catalogue.ts';
 
-// How objects of SQL Server are kept in PostgreSQL. Names are case-insensitive there, so all are stored in lower case.
+// Maps SQL Server objects to PostgreSQL. SQL Server names are case-insensitive, so all are stored in lower
+// case.
 
-/** PostgreSQL has no 100 ns and keeps no offsets: those are text in ISO form, which sorts as they do. */
+/**
+ * Returns the PostgreSQL type that stores a T-SQL type. PostgreSQL lacks 100 ns precision and stored offsets,
+ * so those types are sortable ISO text.
+ */
 export const storageType = (type: string): string => {
   const { name } = partsOf(type);
   if (name === 'bit') return 'smallint';

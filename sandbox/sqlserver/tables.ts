@@ -17,7 +17,7 @@ import {
   tryToEmulate,
 } from './storage.ts';
 
-/** `max_length` in bytes, and digits, as sys.columns has them. */
+/** Returns a type's `max_length` in bytes, precision and scale, as in sys.columns. */
 const sizesOf = (type: string): { max_length: number; precision: number; scale: number } => {
   const { name, args } = partsOf(type);
   if (/char$|binary$/.test(name)) {
@@ -45,7 +45,7 @@ const noteColumns = (db: Db, object: number, columns: readonly NotedColumn[]): P
         ...sizesOf(type),
         is_nullable: Number(nullable),
       },
-      // Types that .NET defines share one system type.
+      // CLR types share one system type id.
       ...{ system_type_id: /^(hierarchyid|geo)/.test(base) ? 240 : number, user_type_id: number },
       collation_name: /char|text/.test(base) ? (collation ?? defaultCollation) : null,
       is_masked: Number(features.includes('masked')),
@@ -108,7 +108,7 @@ export const setDefault = async (
 const columnSql = (column: DeclaredColumn, all: readonly StoredColumn[]): string => {
   const { name, type, nullable, identity, computed } = column;
   const parts = [nameSql(name), identity && /^(numeric|decimal)/.test(type) ? 'bigint' : storageType(type)];
-  // One that cannot be translated is always NULL.
+  // A computed column that cannot be translated is always NULL.
   const value = computed === undefined ? undefined : expressionSql(computed, all, { isImmutable: true });
   if (identity) parts.push(identitySql(identity));
   if (value) parts.push(`GENERATED ALWAYS AS (${value.sql}) STORED`);
@@ -117,7 +117,7 @@ const columnSql = (column: DeclaredColumn, all: readonly StoredColumn[]): string
   return [...parts, nullable ? '' : 'NOT NULL'].join(' ');
 };
 
-/** `CREATE TABLE` */
+/** Emulates `CREATE TABLE`. */
 export const createTable = async (db: Db, table: DeclaredTable): Promise<void> => {
   const { path, history } = table;
   const columns = await typedColumns(db, table.columns);
@@ -156,7 +156,10 @@ export const createTable = async (db: Db, table: DeclaredTable): Promise<void> =
   );
 };
 
-/** For a view that the translator does not understand: word for word, or else as one without rows. */
+/**
+ * Creates a view that the translator does not support, by token rewriting or, if that fails, as an empty
+ * view.
+ */
 const createRoughView = async (db: Db, path: readonly string[], body: string): Promise<StoredColumn[]> => {
   if (!(await tryToEmulate(db, `CREATE VIEW ${pathSql(path)} AS ${translate(body)}`)))
     await db.query(`CREATE VIEW ${pathSql(path)} AS SELECT 0 AS unknown WHERE false`);
@@ -167,7 +170,7 @@ const createRoughView = async (db: Db, path: readonly string[], body: string): P
   return rows.map(({ name, type }) => ({ name, type: sourceType(type) }));
 };
 
-/** `CREATE VIEW path (names) AS body` */
+/** Emulates `CREATE VIEW path (names) AS body`. */
 export const createView = async (
   db: Db,
   {

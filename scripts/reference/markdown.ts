@@ -1,4 +1,4 @@
-/** Text that stays inside one table cell. */
+/** Escapes text for a Markdown table cell. */
 const cell = (text: string): string => text.replaceAll('|', '\\|').replaceAll(/\s*\n\s*/g, ' ');
 
 export const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>

@@ -5,7 +5,7 @@ import { openTestArchive, type TestArchive } from './test-archive.ts';
 
 export type EachTestArchive = { database: TestDatabase; table: MemoryOrders; archive: TestArchive };
 
-/** An empty table of orders and an archive over it, new for each test of the file. */
+/** Registers hooks that give each test an empty orders table and a new archive over it. */
 export const eachTestArchive = (use: (made: EachTestArchive) => void): void => {
   let database: TestDatabase;
   let archive: TestArchive;

@@ -2,7 +2,10 @@ import fc from 'fast-check';
 import { type AttributeValue, type Item, setAttribute } from '../../src/archive/dynamodb/item.ts';
 import { anyText } from '../services/any-text.ts';
 
-/** Names that have tripped someone: of prototypes, of our own marks, empty, long, with quotes and accents. */
+/**
+ * Attribute names that often cause bugs: prototype properties, Lastro's own type markers, empty names, quotes
+ * and accents.
+ */
 const names = fc.oneof(
   fc.constantFrom(
     'a',
@@ -60,7 +63,7 @@ const mapOf = (
     return map;
   });
 
-/** Any value of any type of DynamoDB, nested. */
+/** Generates nested values of every DynamoDB type. */
 export const anyValue: fc.Arbitrary<AttributeValue> = fc.letrec<{ value: AttributeValue }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4, depthSize: 'small', withCrossShrink: true },
@@ -112,7 +115,7 @@ const participant: fc.Arbitrary<AttributeValue> = fc
   )
   .map((M) => ({ M: M }));
 
-/** An order with what the table requires, and anything at all besides. */
+/** Generates orders with the required attributes and arbitrary others. */
 export const anyOrder: fc.Arbitrary<Item> = fc
   .tuple(
     fc.record({

@@ -9,7 +9,7 @@ export type MemoryOrders = OrdersTable & {
 const same = (one: AttributeValue | undefined, other: AttributeValue | undefined): boolean =>
   one !== undefined && other !== undefined && canonicalItem({ v: one }) === canonicalItem({ v: other });
 
-/** The conditions that `unchangedCondition` writes, as DynamoDB understands them. */
+/** Evaluates a condition from `unchangedCondition` as DynamoDB would. */
 const holds = (item: Item = {}, { expression, names, values }: Condition): boolean => {
   // An attribute may be called `constructor`.
   const attribute = (name: string) => (Object.hasOwn(item, name) ? item[name] : undefined);
@@ -23,7 +23,10 @@ const holds = (item: Item = {}, { expression, names, values }: Condition): boole
   });
 };
 
-/** DynamoDB in memory, as far as the archive uses it: for thousands of runs. `port.ts` holds it against the real ones. */
+/**
+ * An in-memory DynamoDB table with the operations that the archive uses, fast enough for thousands of runs.
+ * `port.ts` runs the same contract tests on it and on the real implementations.
+ */
 export const memoryOrders = (
   initial: readonly Item[] = [],
   options: { index?: boolean; pageSize?: number } = {},
@@ -48,7 +51,7 @@ export const memoryOrders = (
     data_criacao: { S: textOf(item.data_criacao) ?? '' },
     ordem_id: { S: textOf(item.ordem_id) ?? '' },
   });
-  /** An item without a key of the index is not in it. */
+  /** Returns the items in the index, which omits items that lack an index key. */
   const indexed = (): Item[] =>
     [...items.values()].filter(({ area_id: area, data_criacao: created }) =>
       [area, created].every((key) => key !== undefined && 'S' in key),

@@ -10,7 +10,7 @@ import { order } from './test-archive.ts';
 
 export type PortSetup = {
   readonly table: OrdersTable;
-  /** Puts an order, whatever is there. */
+  /** Writes an order unconditionally. */
   readonly set: (item: Item) => Promise<void>;
 };
 
@@ -48,7 +48,7 @@ const allOf = async (
 
 const texts = (items: readonly Item[]): string[] => items.map(canonicalItem).sort();
 
-/** What the archive relies on, asked of a table of orders, whatever stands behind it. */
+/** Contract tests for the behaviour that the archive needs from any `OrdersTable`. */
 export const portSuite = (open: () => PortSetup): void => {
   it('gives back every type as it was put', async () => {
     const { table, set } = open();

@@ -27,7 +27,10 @@ export type TestArchive = {
   readonly close: () => Promise<void>;
 };
 
-/** A lake, keys and what an archive run needs, in a temporary folder, over a table of orders. */
+/**
+ * Creates a lake, signing keys and the other archive dependencies in a temporary folder, over an orders
+ * table.
+ */
 export const openTestArchive = async (
   pool: Pool,
   table: OrdersTable,
@@ -72,7 +75,7 @@ export const archivedRows = async (lake: Lake): Promise<ArchivedRow[]> => {
   return rows;
 };
 
-/** An order that is due, unless told otherwise. */
+/** Returns an order that is due for archiving, unless `more` overrides that. */
 export const order = (id: string, more: Record<string, AttributeValue> = {}): Item => ({
   ordem_id: { S: id },
   area_id: { S: 'CRD01' },

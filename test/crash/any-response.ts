@@ -8,13 +8,16 @@ import { type PipelineFixture, pipelineFixture, rawResponse } from '../services/
 import { testDatabase } from '../services/postgres.ts';
 
 export type AnyResponses = Pick<PipelineFixture, 'rows' | 'close'> & {
-  /** A pipeline on the API; `full`: of lists that are whole. */
+  /** Defines a pipeline on the API. With `full`, each response is a complete list. */
   readonly make: (name: string, full: boolean) => Pipeline;
-  /** Runs it a day later than anything before, on this answer. */
+  /** Advances the clock by a day and runs the pipeline with this response. */
   readonly take: (pipeline: Pipeline, answer: string) => Promise<WindowOutcome | undefined>;
-  /** Takes an answer, and a plain one a day later, whose row has to be there. Gives what became of the first. */
+  /**
+   * Ingests a response, then checks that a valid one is still ingested a day later. Returns the first one's
+   * outcome.
+   */
   readonly survives: (pipeline: Pipeline, answer: string) => Promise<WindowOutcome | undefined>;
-  /** Whatever JSON it is. */
+  /** Runs `survives` as a property test over arbitrary JSON. */
   readonly surviveAll: (full: boolean, numRuns: number) => Promise<void>;
 };
 
@@ -71,7 +74,7 @@ export const openAnyResponses = async (): Promise<AnyResponses> => {
   };
 };
 
-/** Names that SQL, JSON, JavaScript or silver give a meaning to, and any other. */
+/** Generates field names, including those with a special meaning in SQL, JSON, JavaScript or silver. */
 const name = fc.oneof(
   fc.constantFrom(
     'id',
@@ -113,7 +116,7 @@ const { value: anyJson } = fc.letrec<{ value: string }>((tie) => ({
     { weight: 2, arbitrary: fc.array(tie('value'), { maxLength: 4 }).map((all) => `[${all.join()}]`) },
     {
       weight: 6,
-      // Members may have one name: JSON has no rule against it.
+      // Objects may have duplicate keys, which JSON allows.
       arbitrary: fc
         .array(fc.tuple(name, tie('value')), { maxLength: 8 })
         .map((all) => `{${all.map(([key, value]) => `${JSON.stringify(key)}:${value}`).join()}}`),

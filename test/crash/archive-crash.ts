@@ -43,7 +43,7 @@ export const failpoints: readonly Failpoint[] = [
   'after-finish',
 ];
 
-/** Orders that are due, some without a version, some open. */
+/** Generates seeded orders. Most are due for archiving; some have no version, and some are still open. */
 export const crashOrders = (seed: number): Item[] => {
   const next = random(seed);
   return Array.from({ length: 6 + Math.floor(next() * 14) }, (_, at) => {
@@ -59,7 +59,7 @@ export const crashOrders = (seed: number): Item[] => {
   });
 };
 
-/** Small chunks and batches, so that several of each are under way at once. */
+/** Limits to choose from. Small chunks and batches keep several of each in flight at once. */
 const crashLimits = [
   defaultLimits,
   { ...defaultLimits, batchOrders: 2, chunkOrders: 4 },
@@ -69,7 +69,7 @@ const crashLimits = [
 const expectedFaults =
   /^killed$|no connection|answer was lost|slow down|Cannot use a pool|could not commit|terminat|not queryable/i;
 
-/** A dead process does nothing more. */
+/** Throws if the simulated process has been killed, so that it does no more work. */
 const requireLife = ({ hasDied }: Doomed): void => {
   if (hasDied()) throw new Error('killed');
 };
@@ -83,7 +83,10 @@ type Attempt = {
   readonly rate: number;
 };
 
-/** One run that dies at the `dieAt`-th point it meets, or of calls that fail. True: it ended. */
+/**
+ * Runs the archive once, with random call failures and a crash at the `dieAt`-th failpoint. Returns true if
+ * it finished.
+ */
 const attempt = async (
   archive: TestArchive,
   { url, admin, table, next, dieAt, rate }: Attempt,
@@ -103,13 +106,13 @@ const attempt = async (
       failpoint: async (point) => {
         requireLife(doomed);
         await doomed.failpoint();
-        // A proof that takes its time: others overtake it.
+        // Delay some verifications, so that other batches overtake them.
         if (point === 'before-verify' && next() < 0.3) await setTimeout(next() * 40);
       },
     });
     return true;
   } catch (error) {
-    // Only what was done to it may fail it.
+    // Only injected failures may fail the run.
     expect(error instanceof Error ? error.message : String(error)).toMatch(expectedFaults);
     await expireLeases(admin);
     return false;
@@ -118,12 +121,12 @@ const attempt = async (
   }
 };
 
-/** A compaction that dies at a point, or with failing calls, or ends. */
+/** Runs one compaction, which may crash at a failpoint or hit failing calls. */
 const compactAttempt = async (
   archive: TestArchive,
   { url, admin, next, rate }: Pick<Attempt, 'url' | 'admin' | 'next' | 'rate'>,
 ): Promise<void> => {
-  // It has three points.
+  // Compaction has three failpoints; 0 means no crash.
   const doomed = doomedAt(Math.floor(next() * 4), { url, admin });
   const store = unreliableStore(archive.deps.lake.store, next, rate / 4);
   try {
@@ -147,7 +150,10 @@ const compactAttempt = async (
   }
 };
 
-/** Up to six runs with crashes and failing calls, then one that nothing disturbs; the rules are checked all the while. */
+/**
+ * Runs the archive up to six times with crashes and failing calls, then once undisturbed, checking the
+ * invariants throughout.
+ */
 export const crashSeed = async (seed: number): Promise<void> => {
   const database = await testDatabase();
   const initial = crashOrders(seed);
@@ -157,7 +163,7 @@ export const crashSeed = async (seed: number): Promise<void> => {
     const next = random(seed + 7_777);
     const meddled: Meddled = { gone: new Set(), replaced: new Set(), unanswered: new Set() };
     const removed = new Map<string, string>();
-    // Never in neither place, never without a valid receipt: looked at when an order has just left DynamoDB.
+    // Called right after an order is deleted from DynamoDB: it must already have a verified receipt.
     const removing = async (item: Item): Promise<void> => {
       const hash = itemHash(item);
       const id = textOf(item.ordem_id) ?? '';
@@ -166,7 +172,8 @@ export const crashSeed = async (seed: number): Promise<void> => {
          WHERE r.ordem_id = $1 AND r.version_hash = decode($2, 'hex')`,
         [id, hash],
       );
-      // The one hole that DynamoDB leaves: an attribute of a new name, without a version. It is put back.
+      // DynamoDB's conditions cannot detect a new attribute on an order without a version. The archive
+      // restores such an order.
       if (rows.length === 0) {
         expect(item).not.toHaveProperty('versao');
         removed.set(hash, 'put back');
@@ -212,13 +219,14 @@ const requireInvariants = async (
   const rows = await archive.rows();
   const archived = rows.map((row) => itemHash(itemOf(row)));
   const live = new Set([...table.items.values()].map(itemHash));
-  // Never twice in the archive.
+  // No order version is archived twice.
   expect(new Set(archived).size).toBe(archived.length);
-  // What the archive removed is in the archive, and its receipt is good without the database.
+  // Every removed order is in the archive, and its receipt verifies without the database.
   for (const [hash, id] of removed) {
     if (id === 'put back') {
       const isKept = live.has(hash) || archived.includes(hash) || meddled.replaced.has(hash);
-      // Its removal's answer would have told of the attribute: without it, only the version before is kept.
+      // Only the delete's response reveals the new attribute. If that response is lost, only the previous
+      // version survives.
       expect(isKept || meddled.unanswered.has(hash)).toBe(true);
       continue;
     }
@@ -229,13 +237,13 @@ const requireInvariants = async (
     });
   }
   await requireTrueLookup(archive);
-  // Never in neither place: every order is live under its id, archived in some version, or was removed by others.
+  // No order is lost: each is live, archived in some version, or was deleted by another writer.
   const ids = new Set(rows.map((row) => row.ordem_id));
   for (const item of initial) {
     const id = textOf(item.ordem_id) ?? '';
     expect(table.items.has(id) || ids.has(id) || meddled.gone.has(id)).toBe(true);
   }
-  // Nothing that is due is left behind, and nothing half done.
+  // No due order remains, and no batch or interval is unfinished.
   const due = [...table.items.values()].filter(
     (item) => textOf(item.status_ordem) === 'concluida' && (textOf(item.data_atualizacao) ?? '') < '2025',
   );
@@ -248,7 +256,7 @@ const requireInvariants = async (
   expect(intervals).toEqual([]);
 };
 
-/** The lookup never says that a file lacks an order which it holds. */
+/** Checks that the lookup index has no false negatives: it never excludes a file that contains the order. */
 const requireTrueLookup = async ({ lake, folder }: TestArchive): Promise<void> => {
   const table = await findTable(lake, archivedOrdersTable);
   if (!table) return;
@@ -269,8 +277,8 @@ const requireTrueLookup = async ({ lake, folder }: TestArchive): Promise<void> =
 };
 
 /**
- * A process that archives from a real stand-in and kills itself with SIGKILL when it meets a point for the nth time,
- * then a run that ends.
+ * Archives from the DynamoDB stand-in in a process that SIGKILLs itself at the nth hit of a failpoint, then
+ * runs to completion.
  */
 export const killedRun = async ({
   point,
@@ -283,7 +291,7 @@ export const killedRun = async ({
 }): Promise<{ killed: boolean }> => {
   const database = await testDatabase();
   const initial = crashOrders(seed);
-  // By its index all orders of an area come at once: nothing would be read while others are archived.
+  // The index returns all of an area's orders at once, so no read-ahead would happen with it.
   const standIn = await startOrdersTable({ index: point !== 'ahead-select' });
   await standIn.load(initial);
   const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
@@ -314,7 +322,7 @@ export const killedRun = async ({
   }
 };
 
-/** Each order is live, or in the lake with a receipt that holds; nothing is in the lake twice. */
+/** Checks that each order is live or archived with a valid receipt, and that none is archived twice. */
 const requireNothingLost = async (
   archive: TestArchive,
   table: OrdersTable,

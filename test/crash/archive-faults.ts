@@ -11,15 +11,21 @@ import type { Random } from './dying.ts';
 export const pick = <T>(next: Random, list: readonly T[]): T => list[Math.floor(next() * list.length)] as T;
 
 export type Meddled = {
-  /** Ids that others deleted. */
+  /** Ids of orders that other writers deleted. */
   readonly gone: Set<string>;
-  /** Versions that others wrote over. */
+  /** Hashes of order versions that other writers overwrote. */
   readonly replaced: Set<string>;
-  /** Versions whose removal was done and its answer lost: what was in them cannot be known (docs/archive.md). */
+  /**
+   * Hashes of versions whose delete succeeded but whose response was lost, so their content is unknown
+   * (docs/archive.md).
+   */
   readonly unanswered: Set<string>;
 };
 
-/** What the world does to the orders while the archive works; each removal by it is remembered. */
+/**
+ * Simulates other writers by occasionally updating, deleting or recreating an order, and records what they
+ * did.
+ */
 const meddle = (table: MemoryOrders, next: Random, { gone, replaced }: Meddled): void => {
   const ids = [...table.items.keys()];
   if (ids.length === 0 || next() > 0.06) return;
@@ -39,18 +45,21 @@ const meddle = (table: MemoryOrders, next: Random, { gone, replaced }: Meddled):
     table.set(
       changed({ data_atualizacao: { S: new Date().toISOString() }, status_ordem: { S: 'em_assinatura' } }),
     );
-  // Old services add attributes and touch nothing else.
+  // Legacy services add attributes without updating the timestamp.
   else if (turn < 0.8) table.set(changed({ [`novo_${Math.floor(next() * 1e6)}`]: { BOOL: true } }));
   else if (turn < 0.9) {
     table.items.delete(id);
     gone.add(id);
   } else {
-    // Deleted and made again under the same id, with the same version number.
+    // Simulate deleting and recreating the order with the same id and version number.
     table.set({ ...item, metadados: { M: { feita_de_novo: { BOOL: true } } } });
   }
 };
 
-/** Calls that fail before, after (a lost answer), or are throttled. What is removed is checked at that very moment. */
+/**
+ * Wraps a table so that calls randomly fail, lose their response or are throttled. `removing` checks each
+ * order as it is deleted.
+ */
 export const unreliable = (
   inner: MemoryOrders,
   next: Random,

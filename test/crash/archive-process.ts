@@ -12,7 +12,8 @@ import { openPool } from '../../src/platform/postgres/pool.ts';
 import { loadSigningKeys } from '../../src/platform/security/signing-keys.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 
-// An archive run that kills its own process: <database url> <archive's folder> <DynamoDB> <fault point> <which time>
+// An archive run that kills its own process. Arguments: <database url> <archive folder> <DynamoDB endpoint>
+// <failpoint> <nth hit>
 const [url = '', folder = '', endpoint = '', dieAt, nth] = process.argv.slice(2);
 const pool = openPool({ url });
 const store = await openDirectoryStore(join(folder, 'store'));
@@ -22,7 +23,9 @@ const orders = openDynamoDb({
   endpoint,
   credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
 });
-/** Pages of one order: a stand-in's page holds all that there are, and nothing would be read while others are archived. */
+/**
+ * Limits scan pages to one order. The stand-in returns everything in one page, so no read-ahead would happen.
+ */
 const inSmallPages = (inner: OrdersTable): OrdersTable => ({
   ...inner,
   page: async (request) => {
@@ -47,7 +50,8 @@ await archiveOrders(
     limits: { ...defaultLimits, chunkOrders: 4, batchOrders: 2 },
     removeDelayMs: 0,
     isLogCopied: async () => true,
-    // In one part it reads four orders ahead, which a point that is met only then needs.
+    // With one segment the scan reads four orders ahead, which is needed to reach the `ahead-select`
+    // failpoint.
     segments: dieAt === 'ahead-select' ? 1 : 2,
     failpoint: async (point: Failpoint) => {
       if (dieAt === 'ahead-select' && point === 'before-verify') await setTimeout(200);

@@ -8,8 +8,8 @@ import { times } from '../services/times.ts';
 import { callbackUrl, decidable } from './decidable-orders.ts';
 import { type Ends, expectFinalizedOnce } from './invariants.ts';
 
-// A crash as a fault inside the process: the job stops at a named point and is run again, as often as chance
-// says, sometimes beside a twin. The real kills are in lost-machines.pg.test.ts.
+// Simulates crashes in-process: a job throws at random failpoints and is rerun, sometimes concurrently with a
+// duplicate. lost-machines.pg.test.ts kills real processes.
 
 class Crash extends Error {}
 
@@ -28,7 +28,7 @@ const crashAt = (point: string | undefined) => (passed: string) => {
   if (passed === point) throw new Crash(passed);
 };
 
-/** Runs a job until it is through: first cut off at each of the points in turn, then left alone. */
+/** Runs a job once per entry of `crashes`, crashing at that failpoint, and then once without a crash. */
 const runThrough = async (
   job: (reached: (point: string) => void) => Promise<void>,
   crashes: readonly string[],

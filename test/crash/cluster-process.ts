@@ -4,7 +4,8 @@ import { openPool } from '../../src/platform/postgres/pool.ts';
 import { changingTable } from '../services/changing-table.ts';
 import { pipelineFixture } from '../services/pipelines.ts';
 
-// Merges a pipeline's waiting answers on the cluster of the environment, and kills itself at the commit: <pipeline> <folder>
+// Merges a pipeline's pending responses on the configured cluster, and kills itself at the commit. Arguments:
+// <pipeline> <folder>
 const [name = '', folder = ''] = process.argv.slice(2);
 const config = parseConfig(process.env);
 const pool = openPool({ url: config.DATABASE_URL ?? '' });

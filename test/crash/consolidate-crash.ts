@@ -20,7 +20,7 @@ export const failpoints: readonly Failpoint[] = [
   'before-feedback',
 ];
 
-/** Good files, bad ones, repeats of offsets and rewritten ones, by seed. */
+/** Fills the inbox with seeded files: valid, invalid, overwritten, and with duplicate offsets. */
 const fillInbox = async (fixture: ConsolidateFixture, seed: number): Promise<void> => {
   const next = random(seed);
   const contents = ['{"a":1}', '{"a":1}\n{"a":2}', '{"a":', '{"a":1,"a":1}', '[1,\n2]', '', '"\\ud800"'];
@@ -35,7 +35,7 @@ const fillInbox = async (fixture: ConsolidateFixture, seed: number): Promise<voi
   }
 };
 
-/** One attempt that dies at the `dieAt`-th fault point it meets. Undefined: it met fewer points. */
+/** Runs one consolidation that crashes at the `dieAt`-th failpoint. Returns undefined if it crashed. */
 const attempt = async (
   fixture: ConsolidateFixture,
   { url, admin, dieAt }: { url: string; admin: Pool; dieAt: number },
@@ -52,20 +52,21 @@ const attempt = async (
   }
 };
 
-/** What must not depend on crashes: everything but the ids and times of runs. */
+/** Returns the state that crashes must not affect: everything except run ids and times. */
 const worldOf = async (fixture: ConsolidateFixture): Promise<Record<string, string[]>> => {
   const shown = (rows: Row[], columns: string[]): string[] =>
     rows.map((row) => JSON.stringify(columns.map((column) => String(row[column])))).sort();
   const place = ['object_key', 'position', 'topic', 'kafka_partition', 'kafka_offset'];
   return {
-    // Which of two equal documents stays depends on the batches, which a crash cuts anew; that one stays does not.
+    // Ignore the object key: which of two duplicates survives depends on batch boundaries, which a crash
+    // changes.
     events: shown(await fixture.rows(), ['topic', 'kafka_partition', 'kafka_offset', 'document']),
     quarantine: shown(await fixture.rows(`${eventsTable}_quarantine`), [...place, 'reason', 'raw']),
     domain: shown(await fixture.rows('kconnect.by_topic'), ['topic', 'n']),
   };
 };
 
-/** Sends what is owed to nowhere and gives the ids, in order. */
+/** Delivers the pending feedback messages to a stub and returns their ids, in order. */
 const deliverAll = async (pool: Pool): Promise<string[]> => {
   const sent: KafkaMessage[] = [];
   await deliverFeedback({
@@ -85,11 +86,11 @@ const deliverAll = async (pool: Pool): Promise<string[]> => {
 type World = Record<string, string[]> & { readonly orphans: string[] };
 
 export type Crashed = {
-  /** What a run that nothing disturbed leaves. */
+  /** The state after an undisturbed run. */
   readonly calm: World;
-  /** What is there after the crashes and a run that ended. */
+  /** The state after the crashes and a final complete run. */
   readonly stormy: World;
-  /** Ids of the messages that went out, and of those that the commits owe. */
+  /** Ids of the feedback messages that were sent, and of those that the commits require. */
   readonly feedback: { readonly sent: string[]; readonly owed: string[] };
 };
 
@@ -134,7 +135,7 @@ const settle = async (fixture: ConsolidateFixture, pool: Pool): Promise<Omit<Cra
   return { stormy, feedback: { sent, owed: await owedFeedback(pool) } };
 };
 
-/** Up to four crashes at points chosen by the seed, then a run that ends. */
+/** Runs a consolidation with up to four crashes at seeded failpoints, then to completion. */
 export const crashSeed = async (seed: number): Promise<Crashed> => {
   const calm = await calmWorld(seed);
   const after = await withDeps(async (fixture, { url, pool: admin }) => {
@@ -148,7 +149,9 @@ export const crashSeed = async (seed: number): Promise<Crashed> => {
   return { calm, ...after };
 };
 
-/** A process that kills itself with SIGKILL when it meets a point for the nth time, then a run that ends. */
+/**
+ * Runs a consolidation in a process that SIGKILLs itself at the nth hit of a failpoint, then to completion.
+ */
 export const killedRun = async (
   seed: number,
   point: Failpoint,

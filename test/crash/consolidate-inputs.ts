@@ -8,5 +8,5 @@ export const crashDomains: readonly Domain[] = [
   ),
 ];
 
-/** Two files a batch, so that a run is several commits. */
+/** Two files per batch, so that a run makes several commits. */
 export const crashLimits = { ...defaultLimits, batchFiles: 2 };

@@ -8,7 +8,8 @@ import { openPool } from '../../src/platform/postgres/pool.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 import { crashDomains, crashLimits } from './consolidate-inputs.ts';
 
-// A consolidation that kills its own process: <database url> <fixture's folder> <fault point> <which time>
+// A consolidation that kills its own process. Arguments: <database url> <fixture folder> <failpoint> <nth
+// hit>
 const [url = '', folder = '', dieAt, nth] = process.argv.slice(2);
 const pool = openPool({ url });
 const store = await openDirectoryStore(join(folder, 'store'));

@@ -2,15 +2,21 @@ import { sandboxCases } from '../../sandbox/cases.ts';
 import type { Desk } from '../services/desk.ts';
 import type { Ends } from './invariants.ts';
 
-/** The sandbox's cases that end by themselves, with how. */
+/** The sandbox cases that reach a verdict without review, with their expected outcomes. */
 export const decidable = sandboxCases().flatMap(({ request, expect: ends }) =>
   'verdict' in ends ? [{ request, ends }] : [],
 );
 
-/** Public, and nobody: with a callback the outcome has follow-up jobs, and a transaction of several statements. */
+/**
+ * A placeholder public URL. A callback adds follow-up jobs, so the outcome needs a multi-statement
+ * transaction.
+ */
 export const callbackUrl = 'https://example.com/hook';
 
-/** Places `count` orders, the branches in turn, every third with a callback, and adds their ends to `expected`. */
+/**
+ * Places `count` orders, cycling through the cases, every third with a callback. Adds their outcomes to
+ * `expected`.
+ */
 export const placeMany = async (
   desk: Pick<Desk, 'place'>,
   count: number,

@@ -9,7 +9,7 @@ import { placeSteadily } from './lost-machines.ts';
 
 const disasters = 20;
 
-/** A reader that goes on at its cursor, whatever becomes of the server. */
+/** Polls messages from a cursor continuously, across server failures, and collects their ids. */
 const readSteadily = (desk: Desk): { seen: Set<string> } => {
   const seen = new Set<string>();
   let after = '';

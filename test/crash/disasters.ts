@@ -15,16 +15,19 @@ import { startTcpProxy } from '../services/tcp-proxy.ts';
 
 export type DoomedDesk = {
   readonly desk: Desk;
-  /** Waits until orders are acknowledged only when a second copy of them is stored. */
+  /** Waits until commits require a synchronous WAL copy. */
   readonly untilCopied: () => Promise<void>;
-  /** The server is killed, and its disk is gone. */
+  /** Kills the server and deletes its data directory. */
   readonly lose: () => Promise<void>;
-  /** Makes the next server from the store of backups, as it was `at` a time or in the end, and leads the desk there. */
+  /** Restores a new server from the backups, as of `at` or the latest state, and points the desk at it. */
   readonly recover: (at?: Date) => Promise<void>;
   readonly close: () => Promise<void>;
 };
 
-/** A desk whose database can be lost with its machine, again and again; one `lastro backup` follows them all. */
+/**
+ * Opens a desk whose database can be destroyed and restored repeatedly. One `lastro backup` process streams
+ * from each server in turn.
+ */
 export const openDoomedDesk = async (): Promise<DoomedDesk> => {
   await using opened = new AsyncDisposableStack();
   const root = await mkdtemp(join(tmpdir(), 'lastro-disaster-'));
@@ -48,7 +51,7 @@ export const openDoomedDesk = async (): Promise<DoomedDesk> => {
   opened.defer(backup.stop);
   const proxy = await startTcpProxy(server.url);
   opened.defer(proxy.close);
-  // More patience than a busy machine needs: what is tried here is a copy that is there.
+  // A generous timeout for busy machines, because this test needs the WAL copy to stay synchronous.
   const supervisor = superviseWal({ url: proxy.url, timeoutSeconds: 60, notice: () => {} });
   opened.defer(supervisor.close);
   const pool = openPool({ url: proxy.url });
@@ -71,7 +74,7 @@ export const openDoomedDesk = async (): Promise<DoomedDesk> => {
         `SELECT split_part(pg_read_file('postmaster.pid'), E'\n', 1)::int AS pid`,
       );
       process.kill(rows[0]?.pid ?? 0, 'SIGKILL');
-      // In the same moment: it would be started again.
+      // Stop the server's supervision at once, or it would be restarted.
       await server.stop();
       await rm(home, { recursive: true, force: true });
     },

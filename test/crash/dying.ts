@@ -8,11 +8,11 @@ import { listTables } from '../../src/lake/iceberg/tables.ts';
 import { removeOrphans } from '../../src/lake/maintenance/expire.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 
-// What crash tests share: runs that die at a point, processes that kill themselves, and what they leave behind.
+// Helpers for crash tests: simulated crashes at failpoints, self-killing processes, and checks for leftovers.
 
 export type Random = () => number;
 
-/** Small numbers that depend on the seed alone. */
+/** Returns a seeded generator (xorshift) of numbers in [0, 1). */
 export const random = (seed: number): Random => {
   let state = (seed * 2654435761 + 1) >>> 0;
   return () => {
@@ -24,22 +24,23 @@ export const random = (seed: number): Random => {
   };
 };
 
-/** Lets the leases of killed runs end now, in place of waiting for them. */
+/** Expires all leases now, so that tests need not wait for those of killed runs. */
 export const expireLeases = async (admin: Pool): Promise<void> => {
   await admin.query('UPDATE leases SET expires_at = clock_timestamp()');
 };
 
 export type Doomed = {
   readonly pool: Pool;
-  /** Given to the run as what it calls at each fault point. */
+  /** The failpoint callback to pass to the run. */
   readonly failpoint: () => Promise<void>;
   readonly hasDied: () => boolean;
   readonly close: () => Promise<void>;
 };
 
 /**
- * For a run that dies at the `dieAt`-th fault point it meets: the connections of its pool break first, so that it can
- * neither report nor let go of its lease, as a killed process could not. `admin` is a pool that stays.
+ * Simulates a kill at the `dieAt`-th failpoint. The run's connections are terminated first, so that, like a
+ * killed process, it can neither report a failure nor release its lease. `admin` is a separate pool that
+ * survives.
  */
 export const doomedAt = (dieAt: number, { url, admin }: { url: string; admin: Pool }): Doomed => {
   const name = `doomed-${Math.random().toString(36).slice(2)}`;
@@ -55,7 +56,7 @@ export const doomedAt = (dieAt: number, { url, admin }: { url: string; admin: Po
         'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1',
         [name],
       );
-      // Not awaited: the client of the open transaction comes back only after this throws.
+      // Not awaited, because the open transaction releases its client only after this throws.
       void pool.end();
       throw new Error('killed');
     },
@@ -66,14 +67,14 @@ export const doomedAt = (dieAt: number, { url, admin }: { url: string; admin: Po
   };
 };
 
-/** Runs a script of this folder to its end; true where that was SIGKILL. */
+/** Runs a script from this folder and returns whether it ended with SIGKILL. */
 export const killsItself = async (script: string, args: readonly string[]): Promise<boolean> => {
   const child = spawn(process.execPath, [join(import.meta.dirname, script), ...args], { stdio: 'inherit' });
   const [, signal] = (await once(child, 'exit')) as [number | null, string | null];
   return signal === 'SIGKILL';
 };
 
-/** Tables whose folders have files that no table knows, once a cleaning has been, with how many. */
+/** Runs orphan removal, then returns the tables that still have orphan files, with their counts. */
 export const orphansAfterCleaning = async (lake: Lake): Promise<string[]> => {
   const later = { ...lake, clock: () => new Date(Date.now() + 86_400_000) };
   const left: string[] = [];

@@ -1,3 +1,3 @@
-// The same properties, tried far more often (`times`).
+// Runs the same property tests with many more iterations (see `times`).
 import './assembly-faults.pg.test.ts';
 import './report-faults.pg.test.ts';

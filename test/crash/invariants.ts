@@ -28,7 +28,7 @@ export const untilFinalized = async (db: pg.Pool): Promise<void> => {
   throw new Error(`expected every order decided and everyone notified, found left: ${JSON.stringify(left)}`);
 };
 
-/** How an order must end. */
+/** The expected outcome of an order. */
 export type Ends = { verdict: string; failureReason: string | null };
 
 /**

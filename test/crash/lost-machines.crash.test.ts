@@ -20,7 +20,7 @@ describe('a database on the other side of a network', () => {
     const expected = new Map<string, Ends>();
     const load = placeSteadily(desk, 8, expected);
     try {
-      // How long no machine takes over, in seconds; 0: connections are reset, and the server is there.
+      // Outage durations in seconds. 0 only resets the connections.
       for (const away of [0, 0, 5, 40, 0, 12, 0]) {
         const before = load.taken.length;
         await eventually('orders', async () => load.taken.length > before + 20 || undefined);

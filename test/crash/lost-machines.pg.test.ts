@@ -5,17 +5,17 @@ import { type Ends, expectFinalizedOnce, untilFinalized } from './invariants.ts'
 import { openProxiedDesk, placeSteadily } from './lost-machines.ts';
 import { startWorkerProcess } from './workers.ts';
 
-// At every named point workers are killed in orders.crash.test.ts, under load databases are lost in
-// lost-machines.crash.test.ts.
+// orders.crash.test.ts kills workers at every failpoint, and lost-machines.crash.test.ts loses the database
+// under load.
 it('every order is decided once, by whoever takes over, when a worker is killed and when the machine of the database is lost', async () => {
   const { desk, proxy } = await openProxiedDesk({ worker: false });
   try {
     const expected = new Map<string, Ends>();
     await placeMany(desk, 6, expected);
-    // One order is through by then, and others are anywhere before.
+    // At this failpoint one order is committed, and the others are at arbitrary earlier stages.
     const worker = await startWorkerProcess(desk, { point: 'committed' });
     expect(await worker.ended).toBe('SIGKILL');
-    // In place of the ten seconds after which a worker without a sign of life counts as dead.
+    // Skip the ten seconds after which a worker without a heartbeat counts as dead.
     await desk.db.query(
       "UPDATE pgboss.job SET heartbeat_on = now() - interval '1 day' WHERE state = 'active'",
     );
@@ -26,7 +26,7 @@ it('every order is decided once, by whoever takes over, when a worker is killed 
     await eventually('orders', async () => load.taken.length > 2 || undefined);
     proxy.lose();
     const lostAt = performance.now();
-    // What the machine that takes over needs.
+    // Simulate the failover time: keep the database unreachable until the API reports it.
     await eventually(
       'not ready',
       async () => (await fetch(`${desk.url}/readyz`)).status === 503 || undefined,
@@ -37,7 +37,7 @@ it('every order is decided once, by whoever takes over, when a worker is killed 
     await load.stop();
     await untilFinalized(desk.db);
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
-    // An answer about readiness is kept for a second, and one that was asked for on a lost connection ends with it.
+    // Poll, because readiness is cached for a second and a check on a lost connection still fails.
     await eventually('ready', async () => (await fetch(`${desk.url}/readyz`)).status === 200 || undefined);
   } finally {
     await desk.close();

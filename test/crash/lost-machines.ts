@@ -7,7 +7,10 @@ import { startTcpProxy, type TcpProxy } from '../services/tcp-proxy.ts';
 import { callbackUrl, decidable } from './decidable-orders.ts';
 import type { Ends } from './invariants.ts';
 
-/** A desk whose way to PostgreSQL can be cut; the test's own `db` goes past the proxy. */
+/**
+ * Opens a desk that reaches PostgreSQL through a proxy that can be cut. The test's own `db` bypasses the
+ * proxy.
+ */
 export const openProxiedDesk = async (
   options: DeskOptions = {},
 ): Promise<{ desk: Desk; proxy: TcpProxy }> => {
@@ -22,17 +25,17 @@ export const openProxiedDesk = async (
 };
 
 export type Load = {
-  /** When orders were taken, as `performance.now()` says. */
+  /** The times at which orders were accepted, from `performance.now()`. */
   readonly taken: number[];
-  /** How often each status was answered. */
+  /** Number of responses by HTTP status. */
   readonly statuses: Map<number, number>;
-  /** Lets the orders in hand be taken, and ends. */
+  /** Stops the clients after their in-flight orders are accepted. */
   readonly stop: () => Promise<void>;
 };
 
 /**
- * Clients that place one order after another, as a careful one does: what is answered 503 or 409 is sent again under its
- * `Idempotency-Key`. Adds to `expected` how each order must end.
+ * Starts clients that place orders continuously, retrying a 503 or 409 with the same `Idempotency-Key`. Adds
+ * each order's outcome to `expected`.
  */
 export const placeSteadily = (
   desk: Pick<Desk, 'call'>,

@@ -7,7 +7,10 @@ import { type Random, random } from './dying.ts';
 const pick = <Item>(chance: Random, items: readonly Item[]): Item =>
   items[Math.floor(chance() * items.length)] as Item;
 
-/** In a feature, `@` is its column and `#` its table. `values` are three for the column; `after` runs once the rows are there. */
+/**
+ * A schema feature, in which `@` stands for the column and `#` for the table. `values` has three sample
+ * values; `after` runs after the insert.
+ */
 type Feature = {
   readonly column: string;
   readonly values?: readonly string[];
@@ -141,7 +144,8 @@ const randomSchema = (chance: Random): string => {
     batches.push(
       `CREATE TABLE ${table} (${[id, ...own.map(({ column }) => column)].join(', ')})`,
       `INSERT INTO ${table} (${given.map((each) => each.name)}) VALUES ${[0, 1, 2].map((row) => `(${given.map(({ values }) => values?.[row])})`)}`,
-      // PostgreSQL, which plays the source, rejects any update of a row that violates a check.
+      // Add NOCHECK constraints last: PostgreSQL, which backs the source, rejects any update of a row that
+      // violates a check.
       ...own
         .toSorted(
           (one, other) => Number(one.after.includes('NOCHECK')) - Number(other.after.includes('NOCHECK')),
@@ -157,7 +161,10 @@ const randomSchema = (chance: Random): string => {
   return batches.join('\nGO\n');
 };
 
-/** For a random schema, either `assess` refuses something or the migration finishes and is proven. Returns whether it was. */
+/**
+ * Checks that, for a random schema, either `assess` refuses something or the migration finishes and
+ * validates. Returns whether it validated.
+ */
 export const checkRandomSchema = async (seed: number): Promise<boolean> => {
   const chance = random(seed);
   let isProven = false;
@@ -185,7 +192,10 @@ CREATE TABLE dbo.Aviso (Id int NOT NULL, Nome varchar(20) NOT NULL);
 ${['Grupo', 'Cota', 'Aviso'].map((table) => `INSERT INTO dbo.${table} (Id, Nome) SELECT n, 'nome' FROM generate_series(1, 20) n;`).join('\n')}
 ALTER TABLE dbo.Cota ENABLE CHANGE_TRACKING`;
 
-/** Keeps lengths, and so the sums that both databases compute. */
+/**
+ * Returns a random write. Updates preserve text lengths, so the aggregates that both databases compute do not
+ * reveal them.
+ */
 const randomWrite = (chance: Random, table: string): string => {
   const id = 1 + Math.floor(chance() * 30);
   return pick(chance, [
@@ -195,14 +205,19 @@ const randomWrite = (chance: Random, table: string): string => {
   ]);
 };
 
-/** Both sides' rows, printed by PostgreSQL alone. */
+/**
+ * Asserts that source and target have equal rows, read directly from PostgreSQL without the migration code.
+ */
 const expectEqualRows = async ({ server, target }: CutoverFixture): Promise<void> => {
   const sql = (schema: string): string =>
     `${['grupo', 'cota', 'aviso'].map((table) => `SELECT '${table}' || t::text COLLATE "C" AS row FROM ${schema}.${table} t`).join(' UNION ALL ')} ORDER BY 1`;
   expect((await target.pool.query(sql('p'))).rows).toEqual((await server.pool.query(sql('dbo'))).rows);
 };
 
-/** No sequence of commands and writes ends in a certificate for unequal rows, and a quiet source is switched in the end. */
+/**
+ * Checks that no random sequence of commands and writes certifies unequal rows, and that cutover succeeds
+ * once writes stop.
+ */
 export const checkRandomSequence = (seed: number): Promise<void> => {
   const chance = random(seed);
   return withCutover(sequenceScript(chance), async (fixture) => {
@@ -224,7 +239,7 @@ export const checkRandomSequence = (seed: number): Promise<void> => {
       () => server.pool.query(randomWrite(chance, `dbo.${table()}`)),
       () => server.pool.query(randomWrite(chance, 'dbo.cota')),
       () => target.pool.query(randomWrite(chance, `p.${table()}`)),
-      // A write that change tracking misses, as UPDATETEXT is.
+      // Simulate a write that change tracking misses, such as UPDATETEXT.
       () =>
         server.pool.query(
           `ALTER TABLE dbo.cota DISABLE TRIGGER track; ${randomWrite(chance, 'dbo.cota')}; ALTER TABLE dbo.cota ENABLE TRIGGER track`,

@@ -9,9 +9,9 @@ import { openMemoryStore } from '../services/memory-store.ts';
 import { type TestDatabase, testDatabase } from '../services/postgres.ts';
 import { doomedAt, expireLeases, type Random } from './dying.ts';
 
-/** A source of a few ranges, and a migration that can be killed. */
+/** A source with a few key ranges, and a migration that can be killed. */
 export type CrashFixture = {
-  /** Of the table that changes. */
+  /** Number of rows in `dbo.Cota`, the table that tests modify. */
   readonly rows: number;
   readonly server: SqlServerStandIn;
   readonly target: TestDatabase;
@@ -68,7 +68,7 @@ export const openCrashFixture = async ({
   };
 };
 
-/** Runs the migration until it is killed at the `dieAt`-th point it meets; false where it ended before. */
+/** Runs the migration with a crash at the `dieAt`-th failpoint. Returns false if it finished first. */
 export const runAndDie = async ({ target, deps, request }: CrashFixture, dieAt: number): Promise<boolean> => {
   const doomed = doomedAt(dieAt, { url: target.url, admin: target.pool });
   const met: Failpoint[] = [];
@@ -87,7 +87,7 @@ export const runAndDie = async ({ target, deps, request }: CrashFixture, dieAt: 
   return doomed.hasDied();
 };
 
-/** What applications do to a source that is being copied. */
+/** Applies random application writes to the source during the copy. */
 export const changeSource = async (
   { rows, server: { pool } }: CrashFixture,
   chance: Random,
@@ -96,7 +96,7 @@ export const changeSource = async (
   const statements = [
     ['UPDATE dbo.cota SET credito = credito + 0.0001 WHERE numero = $1', [some]],
     ['DELETE FROM dbo.cota WHERE numero BETWEEN $1 AND $1 + 30', [some]],
-    // A value that is unique moves from one row to another.
+    // Update a unique column in two distant rows in one statement.
     [
       `WITH a AS (UPDATE dbo.cota SET apelido = 'era de ' || numero WHERE numero = $1 RETURNING numero)
        UPDATE dbo.cota SET apelido = 'novo ' || a.numero || ' ' || clock_timestamp() FROM a WHERE cota.numero = a.numero + 300`,
@@ -111,7 +111,7 @@ export const changeSource = async (
   for (const [sql, values] of statements) if (chance() < 0.5) await pool.query(sql, [...values]);
 };
 
-/** Both sides' rows, printed by PostgreSQL alone. */
+/** Returns the source's and the target's rows, read directly from PostgreSQL without the migration code. */
 export const rowsOfBoth = async ({ server, target }: CrashFixture): Promise<[string[], string[]]> => {
   const rows = async (pool: CrashFixture['server']['pool'], schema: string): Promise<string[]> => {
     const found = await pool.query<{ row: string }>(

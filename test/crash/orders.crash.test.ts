@@ -35,7 +35,7 @@ describe('200 orders', () => {
       await Promise.race([worker.ended, sleep(10_000)]);
       worker.kill();
       await worker.ended;
-      // Later rounds need orders to die on.
+      // Later rounds need pending orders to reach their failpoints.
       await placeMany(desk, 4, expected);
     }
     const survivor = await startWorkerProcess(desk);

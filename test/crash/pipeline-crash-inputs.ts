@@ -1,7 +1,7 @@
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { jsonResponse, type TestApi } from '../services/pipelines.ts';
 
-/** Pages of two records, a bad row among them; what was asked for on the first day is restated on the second. */
+/** A pipeline with two records per page, one invalid row, and a lookback that refetches restated values. */
 export const crashPipeline = definePipeline({
   name: 'crash',
   about: 'pages that a crash cuts off',
@@ -37,7 +37,7 @@ export const crashPipeline = definePipeline({
   ],
 });
 
-/** The same with a model that changed: another value for each row, and a column more. */
+/** `crashPipeline` with a changed silver model: different values and an extra column. */
 export const changedCrashPipeline = definePipeline({
   ...crashPipeline,
   silver: {
@@ -53,7 +53,7 @@ const rowsOf = (day: string, restated: boolean) =>
     return { id, data: day, valor };
   });
 
-/** From the second day on, the first row of every earlier day has another value. */
+/** The API for `crashPipeline`. From the second run day on, it restates the first row of each day. */
 export const crashApi =
   (clock: () => Date): TestApi =>
   ({ url }) => {

@@ -21,10 +21,10 @@ export const failpoints: readonly Failpoint[] = [
   'after-gold',
 ];
 
-/** The failpoints in the plan of a changed model, at which its scratch branches exist. */
+/** The failpoints during the plan of a changed model, at which its scratch branches exist. */
 export const planFailpoints: readonly Failpoint[] = ['after-branch', 'after-scratch', 'before-drop'];
 
-/** What must not depend on crashes: everything but ids and the instants of fetching. */
+/** The state that crashes must not affect: everything except ids and fetch times. */
 export type World = Record<string, unknown[]>;
 
 const worldOf = async (fixture: PipelineFixture, pool: Pool): Promise<World> => {
@@ -44,7 +44,7 @@ const worldOf = async (fixture: PipelineFixture, pool: Pool): Promise<World> => 
   };
 };
 
-/** Two days, the second with restated values, each run until it ends. */
+/** The clock times of the two runs. The second sees restated values. */
 const days = ['2024-01-03T02:00:00Z', '2024-01-04T02:00:00Z'];
 
 const withDeps = async <T>(
@@ -73,7 +73,7 @@ export const stateWithoutCrashes = (): Promise<World> =>
     return worldOf(fixture, pool);
   });
 
-/** One attempt that dies at the `dieAt`-th point it meets. True: it met fewer points and ended. */
+/** Runs the pipeline with a crash at the `dieAt`-th failpoint. Returns true if it finished first. */
 const attempt = async (
   fixture: PipelineFixture,
   { url, admin, dieAt }: { url: string; admin: Pool; dieAt: number },
@@ -91,7 +91,10 @@ const attempt = async (
   }
 };
 
-/** The state after up to five crashes over both days, at points chosen by the seed, and then runs that finish. */
+/**
+ * Returns the state after up to three crashes per day at seeded failpoints, each day ending with a complete
+ * run.
+ */
 export const stateAfterCrashes = (seed: number): Promise<World> =>
   withDeps(async (fixture, { url, pool: admin }) => {
     const next = random(seed + 1_000);
@@ -119,8 +122,8 @@ export const stateAfterKill = (point: Failpoint, nth: number): Promise<{ world: 
   });
 
 /**
- * Runs that end, then the plan of a changed model in a process that kills itself. Gives the branches that it left, and
- * the world once a plan that came after the guard time has ended.
+ * Completes both runs, then plans a changed model in a process that kills itself. Returns the leftover
+ * branches, and the state after another plan has run once they expired.
  */
 export const killedPlan = (point: Failpoint): Promise<{ world: World; killed: boolean; left: string[] }> =>
   withDeps(async (fixture, { url, pool }) => {

@@ -5,10 +5,10 @@ import { dayMs, hourMs } from '../../src/pipelines/definition/windows.ts';
 import type { DueWindow } from '../../src/pipelines/due-windows.ts';
 import { jsonResponse, type TestApi } from '../services/pipelines.ts';
 
-/** A value of a day, as the API gives it from an instant on. */
+/** A day's value, which the API returns from time `at` on. */
 export type Publication = { readonly day: number; readonly value: string | null; readonly at: number };
 
-/** One recorded reading: when it was made, and of which days. */
+/** One recorded fetch: its time and the range of days that it covers. */
 export type Reading = {
   readonly at: number;
   readonly cadence: 'daily' | 'hourly' | 'full';
@@ -25,7 +25,10 @@ export const start = Date.parse('2024-01-01T00:00:00Z');
 
 const days = 5;
 
-/** Values that come, change, are withdrawn and come back; some are no decimals and go to quarantine. */
+/**
+ * Generates histories in which values appear, change, are withdrawn and return. Some are invalid decimals and
+ * go to quarantine.
+ */
 export const recordings = (maxReadings: number): fc.Arbitrary<Recording> =>
   fc.record({
     publications: fc.array(
@@ -47,7 +50,7 @@ export const recordings = (maxReadings: number): fc.Arbitrary<Recording> =>
     ),
   });
 
-/** The days' values as the API has them at an instant. */
+/** Returns the API's value for each day at time `at`. */
 export const valuesAt = ({ publications }: Recording, at: number): Map<number, string> => {
   const values = new Map<number, string>();
   const known = publications.filter((each) => each.at <= at).toSorted((a, b) => a.at - b.at);
@@ -60,7 +63,7 @@ export const valuesAt = ({ publications }: Recording, at: number): Map<number, s
 
 const dayText = (day: number): string => new Date(start + day * dayMs).toISOString().slice(0, 10);
 
-/** An API that answers as it did when the reading was made. */
+/** Returns an API that responds with the recorded values as of `now()`. */
 export const recordedApi = (recording: Recording, now: () => number): TestApi => {
   return ({ url }) => {
     const { searchParams } = new URL(url);
@@ -72,7 +75,7 @@ export const recordedApi = (recording: Recording, now: () => number): TestApi =>
   };
 };
 
-/** The instant of a reading on the clock. */
+/** Returns the clock time of a fetch. */
 export const instantOf = ({ at }: Reading): Date => new Date(start + 30 * dayMs + at * hourMs);
 
 export const windowOf = ({ cadence, from, to, at }: Reading): DueWindow => {
@@ -126,7 +129,10 @@ export const recordedPipeline = (name: string, full = false): Pipeline =>
 
 export type Version = { data: string; valor: string; desde: number; ate: number | null };
 
-/** What silver must be, worked out the slow way: each day's values in the order in which they were seen. */
+/**
+ * Computes the expected silver versions naively, from each day's values in the order in which they were
+ * fetched.
+ */
 export const expectedVersions = (recording: Recording, full = false): Version[] => {
   const versions: Version[] = [];
   const open = new Map<number, Version>();

@@ -4,7 +4,8 @@ import { openPool } from '../../src/platform/postgres/pool.ts';
 import { pipelineFixture } from '../services/pipelines.ts';
 import { changedCrashPipeline, crashApi, crashPipeline } from './pipeline-crash-inputs.ts';
 
-// A run, or the plan of a changed model, that kills its own process: <database url> <fixture's folder> <fault point> <which time> <clock> [plan]
+// Runs a pipeline, or plans a changed model, and kills its own process. Arguments: <database url> <fixture
+// folder> <failpoint> <nth hit> <clock> [plan]
 const [url = '', folder = '', dieAt, nth, clock = '', what = 'run'] = process.argv.slice(2);
 const pool = openPool({ url });
 const pipeline = what === 'plan' ? changedCrashPipeline : crashPipeline;

@@ -16,7 +16,9 @@ import {
   windowOf,
 } from './pipeline-inputs.ts';
 
-/** Gives a function that replays readings for a pipeline and answers what its silver and gold are then. */
+/**
+ * Opens a fixture whose `replay` runs a pipeline over recorded fetches and returns its silver and gold rows.
+ */
 const openReplays = async () => {
   const database = await testDatabase();
   let recording: Recording = { publications: [], readings: [] };
@@ -57,7 +59,10 @@ const hourOf = (text: unknown): number =>
 const shuffled = (readings: readonly Reading[], seed: number): Reading[] =>
   readings.toSorted((a, b) => ((a.at * 7919 + seed) % 101) - ((b.at * 7919 + seed) % 101));
 
-/** Values that change, are withdrawn and are no number, read three times; seed 15 takes the last reading first. */
+/**
+ * A fixed example with changed, withdrawn and non-numeric values, fetched three times. Seed 15 replays the
+ * last fetch first.
+ */
 const telling: Recording = {
   publications: [
     { day: 0, value: '1.10', at: 0 },
@@ -76,8 +81,8 @@ const telling: Recording = {
 };
 
 /**
- * Recorded inputs in order, twice and shuffled, with windows that overlap: the same silver and gold to the byte, and
- * every point is the newest one, with its history, by an oracle that works it out the slow way.
+ * Checks that replaying overlapping fetches in order, twice or shuffled gives identical silver and gold, and
+ * that current rows and history match a naive oracle.
  */
 export const replaysAgree = async ({
   full,

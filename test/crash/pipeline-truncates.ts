@@ -8,7 +8,7 @@ import { testDatabase } from '../services/postgres.ts';
 type Op = { op: 'insert' | 'delete'; id: number; valor: number } | { op: 'truncate' };
 
 let made = 0;
-/** A pipeline on a log whose records may say that all rows are gone. */
+/** Defines a pipeline over a change log that may contain truncations. */
 export const newTruncated = (): Pipeline =>
   definePipeline({
     name: `esvazia${++made}`,
@@ -53,7 +53,7 @@ const change: fc.Arbitrary<Op> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ op: 'truncate' as const }) },
 );
 
-/** The table that the log tells of. */
+/** Returns the rows that result from applying a change log. */
 const stateOf = (changes: readonly Op[]): [number, number][] => {
   const rows = new Map<number, number>();
   for (const each of changes) {
@@ -64,7 +64,7 @@ const stateOf = (changes: readonly Op[]): [number, number][] => {
   return [...rows].sort(([a], [b]) => a - b);
 };
 
-/** Rows that go and come back on three days, before and after a truncation. */
+/** A fixed example: over three days, rows are deleted and reinserted around truncations. */
 const telling: Op[][] = [
   [
     { op: 'insert', id: 1, valor: 1 },
@@ -76,9 +76,12 @@ const telling: Op[][] = [
   [{ op: 'insert', id: 3, valor: 3 }, { op: 'truncate' }, { op: 'insert', id: 2, valor: 2 }],
 ];
 
-/** What was there before a truncation is deleted, with its history, whether silver is merged or made anew. */
+/**
+ * Checks that a truncation deletes all earlier rows, and that merging and rebuilding silver give the same
+ * rows and history.
+ */
 export const truncatesAgree = async (numRuns: number): Promise<void> => {
-  /** What the log has of each day; a window is a day, a page has two changes. */
+  /** The log's changes by day. A window is one day, and a page has two changes. */
   let log: Op[][] = [];
   const database = await testDatabase();
   const fixture = await pipelineFixture(database.pool, {
@@ -106,7 +109,7 @@ export const truncatesAgree = async (numRuns: number): Promise<void> => {
           for (const [day] of drawn.entries()) {
             fixture.setClock(`2024-01-0${day + 2}T02:00:00Z`);
             let page = 0;
-            // Each page is fetched at an instant of its own, as by a clock that goes on.
+            // Advance the clock on every call, so that each page has its own fetch time.
             const clock = () => new Date(Date.parse(`2024-01-0${day + 2}T02:00:00Z`) + page++);
             const { windows } = await fixture.run(pipeline, {}, { clock });
             expect(windows.map(({ state, error }) => error ?? state)).not.toContain('failed');

@@ -52,7 +52,9 @@ const serverIn = async (home: string) => {
 
 type Server = Awaited<ReturnType<typeof serverIn>>;
 
-/** What `aws rds switchover-global-cluster` does: no commit is lost, and the former writer becomes the replica. */
+/**
+ * Emulates `aws rds switchover-global-cluster`: no commit is lost, and the former writer becomes the replica.
+ */
 const switchOver = async (from: Server, to: Server): Promise<void> => {
   await eventually(
     'replication',

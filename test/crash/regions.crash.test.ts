@@ -46,7 +46,7 @@ it('of two regions one takes orders at any time, and none is decided twice when 
   const [here, there] = [envOf('sa-east-1', egress.url), envOf('us-east-1', s3.endpoint)];
 
   const first = await npmStart(here.LASTRO_HOME, { env: here });
-  // Its server outlives a process that had to end at once.
+  // Stop the region's PostgreSQL, which outlives a process that exited abruptly.
   opened.defer(async () => (await startEmbeddedPostgres({ home: here.LASTRO_HOME })).stop());
   const backup = await startService('backup', here);
   opened.defer(backup.stop);
@@ -62,7 +62,7 @@ it('of two regions one takes orders at any time, and none is decided twice when 
     scope: 'orders:read orders:write',
   });
   const regions = [{ url: first.addresses?.api ?? '', taken: [] as number[] }];
-  /** Asks each region that there is, as a client does that has two addresses. */
+  /** Tries each region in turn, like a client configured with both addresses. */
   const call = async <Body>(method: string, path: string, { body, headers }: CallOptions = {}) => {
     for (const { url, taken } of regions) {
       const answer = await fetch(`${url}${path}`, {

@@ -14,8 +14,8 @@ import {
   reportLimits,
 } from './report-fixture.ts';
 
-// A killed process as one that never comes back from a named point; a zombie as one that comes back after another
-// has taken its work over. The real kills are in reports.crash.test.ts.
+// Simulates a killed process as one that blocks forever at a failpoint, and a zombie as one that resumes
+// after a takeover. reports.crash.test.ts kills real processes.
 
 let fixture: ReportFixture;
 beforeAll(async () => {
@@ -27,7 +27,7 @@ const signal = new AbortController().signal;
 
 type Stuck = { readonly resume: () => void; readonly ended: Promise<unknown> };
 
-/** Runs until the process is stuck at the point, or done. */
+/** Runs a report until it blocks at the failpoint or finishes. */
 const runUntil = async (deps: RunDeps, point: string | undefined): Promise<Stuck | undefined> => {
   const met = Promise.withResolvers<void>();
   const resumed = Promise.withResolvers<void>();
@@ -49,7 +49,7 @@ const runUntil = async (deps: RunDeps, point: string | undefined): Promise<Stuck
   return outcome === 'stuck' ? { resume: () => resumed.resolve(), ended } : undefined;
 };
 
-/** A pool on which the answer of the n-th COMMIT is lost: it was done, and nobody hears of it. */
+/** Wraps a pool so that the nth COMMIT succeeds but its response is lost. */
 const losingAnswers = (pool: pg.Pool, nth: number): pg.Pool => {
   let commits = 0;
   return new Proxy(pool, {
@@ -95,10 +95,10 @@ describe('a report whose process is killed anywhere', () => {
           const left = await runUntil(fixture.deps, point);
           if (left) stuck.push(left);
           await fixture.claimsRunOut();
-          // The sweep of orphans runs whenever it does, also between what a zombie stores and what it tries to commit.
+          // The orphan sweep may run at any time, even between a zombie's upload and its commit.
           if (sweeps) await removeOrphans({ ...fixture.deps, limits: reportLimits });
           await expectIntact(fixture);
-          // A process that was only slow wakes up when another may have its work already.
+          // Resume some zombies, whose reports another process may have taken over.
           for (const zombie of stuck.filter((_, index) => zombies.includes(index) && index < turn)) {
             zombie.resume();
             await zombie.ended;
@@ -118,7 +118,7 @@ describe('a report whose process is killed anywhere', () => {
           while (await runReport(fixture.deps, { signal }));
         };
         await Promise.all(twins ? [finish(), finish(), finish()] : [finish()]);
-        // The zombies that are left come last, after everything has ended.
+        // Resume the remaining zombies after all reports have finished.
         for (const zombie of stuck) {
           zombie.resume();
           await zombie.ended;
@@ -147,7 +147,7 @@ describe('a report whose process is killed anywhere', () => {
   });
 });
 
-/** Never ends by itself. On a busy machine the signal may have come before this is asked. */
+/** Rejects when the signal aborts. On a busy machine it may already have aborted. */
 const untilAborted = (signal: AbortSignal): Promise<never> =>
   new Promise((_, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason as Error));

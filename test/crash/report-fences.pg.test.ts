@@ -5,9 +5,9 @@ import { type RunDeps, runReport } from '../../src/reports/rendering/run.ts';
 import { fenceOf } from '../../src/reports/requests/queue.ts';
 import { notifyingAll, openReportFixture, type ReportFixture } from './report-fixture.ts';
 
-// A process that was only slow wakes up when another one has taken its report over. Nothing that it still does may
-// show: what the scenarios of report-faults.pg.test.ts look at (ended once, whole files) is too little to tell, since
-// the late one's file is whole too.
+// Tests that a slow process has no effect after another one takes over its report. The checks in
+// report-faults.pg.test.ts (finished once, intact files) cannot detect this, because the stale process's file
+// is intact too.
 
 let fixture: ReportFixture;
 beforeAll(async () => {
@@ -29,7 +29,7 @@ const rowOf = async (id: string): Promise<Row & { objeto: string | null; holder:
   return rows[0];
 };
 
-/** Starts making the report and stops at the point until `resume`. */
+/** Starts generating the report and pauses at the failpoint until `resume` is called. */
 const stopAt = async (point: string, change: Partial<RunDeps> = {}) => {
   const met = Promise.withResolvers<void>();
   const resumed = Promise.withResolvers<void>();
@@ -54,7 +54,10 @@ const stopAt = async (point: string, change: Partial<RunDeps> = {}) => {
   };
 };
 
-/** A slow process at `point`, and the one that took its report over, which has just claimed it. */
+/**
+ * Pauses one process at `point`, then lets a second one take over its report and pause right after claiming
+ * it.
+ */
 const takenOver = async (point: string, change: Partial<RunDeps> = {}) => {
   const id = await fixture.place('client', 'ord-1', notifyingAll);
   const slow = await stopAt(point, { ...change, holder: 'slow' });

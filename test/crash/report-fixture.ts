@@ -23,7 +23,7 @@ export const reportLimits = {
   maxSeconds: 600,
 };
 
-/** The flow of reports without HTTP and without a job system: turns are taken by whoever calls `runReport`. */
+/** Opens the report flow without HTTP or a job queue. Tests process reports by calling `runReport`. */
 export const openReportFixture = async () => {
   const database: TestDatabase = await testDatabase({ max: 12 });
   const folder = await mkdtemp(join(tmpdir(), 'lastro-reports-'));
@@ -44,7 +44,7 @@ export const openReportFixture = async () => {
     publicUrl: 'https://desk.example',
     holder: 'test',
     workFolder: async () => folder,
-    // Nobody renews: a lease ends when a scenario says so.
+    // Leases effectively never expire unless a scenario expires them.
     leaseMs: 1_000_000_000,
   };
   const place = async (clientId: string, orderId: string, change: object = {}): Promise<string> => {
@@ -63,13 +63,13 @@ export const openReportFixture = async () => {
     );
     return placed.location.split('/').at(-1) ?? '';
   };
-  /** What every process that holds a claim leaves behind when it is killed: a lease that runs out. */
+  /** Expires all report leases, as if their holders had been killed. */
   const claimsRunOut = () =>
     database.pool.query(
       `UPDATE leases SET expires_at = clock_timestamp() - interval '1 second'
        WHERE name LIKE 'report/%' AND holder IS NOT NULL`,
     );
-  /** Forgets all reports and files, so that a further scenario does not look at those of the ones before. */
+  /** Deletes all reports and files, to isolate the next scenario. */
   const clear = async (): Promise<void> => {
     await database.pool.query('TRUNCATE relatorios');
     for await (const { key } of store.list('reports/')) await store.remove(key);
@@ -94,7 +94,10 @@ export const expectIntact = async ({ deps, store }: Pick<ReportFixture, 'deps' |
   }
 };
 
-/** Every report ended, and its end was told once; nothing is stored that no report has. */
+/**
+ * Asserts that every report finished with exactly one audit row, message and e-mail, and that no orphan file
+ * remains.
+ */
 export const expectEndedOnce = async (
   { deps, store }: Pick<ReportFixture, 'deps' | 'store'>,
   ids: readonly string[],

@@ -5,7 +5,7 @@ import { type RunDeps, runReport } from '../../src/reports/rendering/run.ts';
 import { cancelReport, findReport } from '../../src/reports/requests/requests.ts';
 import { expectEndedOnce, notifyingAll, openReportFixture, type ReportFixture } from './report-fixture.ts';
 
-// What `lastro runs` does with reports: the same as with every other long work.
+// Tests that `lastro runs` handles reports like any other kind of run.
 
 let fixture: ReportFixture;
 beforeAll(async () => {
@@ -22,7 +22,7 @@ const retry = async (id: string): Promise<void> => {
   if (run) await retryReport({ pool: fixture.deps.db, jobs: fixture.deps.jobs }, run, 'ana@night');
 };
 
-/** A report that is being made and never ends by itself. */
+/** Starts generating a report that runs until it is aborted. */
 const endless = async (id: string): Promise<{ run: Run; ended: Promise<unknown> }> => {
   const begun = Promise.withResolvers<void>();
   const produce: RunDeps['maker']['produce'] = (_, options) =>
@@ -84,7 +84,7 @@ describe('the run of a report', () => {
     const caller = { ...principal, areas: new Set<string>(), clients: new Set<string>() };
     await cancelReport(fixture.deps, { principal: caller, requestId: 'req_x', origin: 'api' }, id);
     expect(await runsOf(id)).toMatchObject([{ state: 'cancelled', error: 'cancelled by client' }]);
-    // Its process hears of it.
+    // The generating process notices the cancellation and stops.
     await ended;
   });
 });

@@ -117,7 +117,7 @@ describe('reports whose workers are killed with SIGKILL at each named point, twi
       if ((await Promise.race([worker.ended, sleep(10_000)])) === 'SIGKILL') killed += 1;
       worker.kill();
       await worker.ended;
-      // Whatever is said to be done is whole, at any time.
+      // Every completed report's file must be intact at all times.
       for (const { objeto, hash_sha256 } of await endedReports(desk)) {
         if (objeto === null) continue;
         const bytes = await (await store.get(objeto)).bytes();
@@ -140,7 +140,7 @@ describe('reports whose workers are killed with SIGKILL at each named point, twi
     expect(ended.filter(({ status_relatorio }) => status_relatorio === 'concluido').length).toBeGreaterThan(
       ids.length / 2,
     );
-    // A message may come twice where its sender died before it could note it, and then says so by its id.
+    // An e-mail may be sent twice if its sender died before recording it. Duplicates share a Message-ID.
     const mails = desk.sandbox.mail.list();
     expect(new Set(mails.map(({ messageId }) => messageId)).size).toBe(ids.length);
 
@@ -148,7 +148,7 @@ describe('reports whose workers are killed with SIGKILL at each named point, twi
     const stored: string[] = [];
     for await (const { key } of store.list('reports/')) stored.push(key);
     expect(stored.sort()).toEqual(ended.flatMap(({ objeto }) => objeto ?? []).sort());
-    // What the killed ones staged goes with the next process; the folder of a live one (this one) stays.
+    // Cleanup removes the work folders of killed processes, but not that of this live one.
     await desk.parts.reports.workFolder();
     const { home } = desk;
     const workFolders = async () => {

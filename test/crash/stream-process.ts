@@ -6,7 +6,7 @@ import { LeaseHeldError } from '../../src/platform/ledger/leases.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 
-/** Readers of topics in a process of its own, to be killed: DATABASE FOLDER BROKER TOPIC… */
+/** A killable process that consumes Kafka topics. Arguments: DATABASE FOLDER BROKER TOPIC… */
 const [url = '', folder = '', broker = '', ...topics] = process.argv.slice(2);
 const pool = openPool({ url, max: topics.length });
 const lake = openLake({ store: await openDirectoryStore(folder), catalog: jdbcCatalog({ db: pool }) });

@@ -2,8 +2,8 @@ import { openParts } from '../../src/entry/services.ts';
 import { startWorker } from '../../src/entry/worker.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 
-// A worker that kills itself, as a power cut would: without a word, when it passes the point CRASH_POINT for the
-// CRASH_AT-th time. Without CRASH_POINT it works until it is told to stop.
+// A worker that SIGKILLs itself when it reaches the failpoint CRASH_POINT for the CRASH_AT-th time. Without
+// CRASH_POINT it runs until it is stopped.
 
 const { CRASH_POINT, CRASH_AT = '1', DATABASE_URL = '' } = process.env;
 

@@ -7,17 +7,19 @@ const program = fileURLToPath(new URL('./worker-process.ts', import.meta.url));
 
 export type CrashingWorker = {
   readonly kill: () => void;
-  /** The signal that ended it, or null where it ended by itself. */
+  /** Resolves to the signal that ended the worker, or null if it exited normally. */
   readonly ended: Promise<NodeJS.Signals | null>;
 };
 
-/** Starts a worker process on a desk's database; it kills itself at the named point, the `at`-th time. */
+/**
+ * Starts a worker process on a desk's database. It kills itself at the `at`-th hit of the failpoint `point`.
+ */
 export const startWorkerProcess = async (
   desk: Pick<Desk, 'databaseUrl' | 'home' | 'sandbox'>,
   { point, at = 1, env = {} }: { point?: string; at?: number; env?: Record<string, string> } = {},
 ): Promise<CrashingWorker> => {
   const child: ChildProcess = spawn(process.execPath, [program], {
-    // Its standard input ends with this process: no worker outlives the test that started it.
+    // The worker exits when its standard input closes, so it cannot outlive the test.
     stdio: ['pipe', 'pipe', 'inherit'],
     env: {
       ...process.env,
@@ -26,7 +28,7 @@ export const startWorkerProcess = async (
       LASTRO_LOG_LEVEL: 'fatal',
       PARTNERS_URL: desk.sandbox.url,
       OIDC_ISSUER: desk.sandbox.issuer,
-      // Few at once: a kill must not use up the tries of the same jobs again and again.
+      // Low concurrency, so that repeated kills do not exhaust the retries of the same jobs.
       WORKER_CONCURRENCY: '4',
       ...env,
       ...(point === undefined ? {} : { CRASH_POINT: point, CRASH_AT: String(at) }),

@@ -75,7 +75,7 @@ const start = async (): Promise<void> => {
   environmentOf = (role) => ({
     ...outputs.environment,
     ...Object.fromEntries(outputs.secret_settings.map((name) => [name, secrets[name]])),
-    // In place of Aurora and of the container.
+    // Local replacements for Aurora and the container's settings.
     DATABASE_URL: database.url,
     LASTRO_HOME: join(folder, role),
     LASTRO_HOST: '127.0.0.1',
@@ -131,7 +131,7 @@ const tablesInGlue = async (DatabaseName: string) => {
 
 const denials = (): string[] => moto.requests.filter((line) => line.includes('" 403 '));
 
-/** The worker exports and publishes once a minute. */
+/** Polls for up to five minutes, because the worker exports and publishes only once a minute. */
 const patiently = <T>(look: () => Promise<T>): Promise<T> =>
   vi.waitFor(look, { timeout: 300_000, interval: 1_000 });
 

@@ -91,7 +91,7 @@ describe('a result in SQS', () => {
     sqs.close();
     expect(await receive(results.url)).toEqual([body]);
 
-    // What the pipe in infra/events.ts does with it.
+    // Forward the message as the pipe in infra/events.ts does.
     const entry = { Source: eventSource, DetailType: 'order.decided', Detail: body };
     await aws.call('AWSEvents.PutEvents', { Entries: [entry] });
     const [own = '', others = ''] = areas.map(({ url }) => url);

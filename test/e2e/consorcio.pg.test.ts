@@ -10,7 +10,7 @@ import { register as migrate } from '../../src/migrate/cli.ts';
 import { runCommand } from '../services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../services/postgres.ts';
 
-// What examples/consorcio/README.md says, from the old base to a simulation on the new one.
+// Follows examples/consorcio/README.md, from the legacy database to a simulation on the migrated one.
 
 let home: string;
 let rows: TestDatabase;
@@ -27,7 +27,7 @@ afterAll(async () => {
   await Promise.all([rows.drop(), target.drop(), rm(home, { recursive: true })]);
 });
 
-/** The plan of the example, for a database that has another name here. */
+/** Copies the example's plan and substitutes this test's database name. */
 const copyPlan = async (): Promise<string> => {
   const plan = join(home, 'plan');
   await cp(new URL('../../examples/consorcio/plan', import.meta.url), plan, { recursive: true });

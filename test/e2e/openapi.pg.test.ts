@@ -98,7 +98,7 @@ describe('the OpenAPI document', () => {
   });
 
   it('has an example of what is sent and answered, which its schema allows', () => {
-    // Each schema is used once: to make its code small takes longer than to run it.
+    // Each schema is used once, so optimising its validator would cost more than it saves.
     const code = { inlineRefs: false, code: { optimize: false } };
     const ajv = new Ajv2020({ strict: false, validateFormats: false, allErrors: true, ...code });
     const { components } = closedDocument(document, { fields: false });
@@ -116,7 +116,7 @@ describe('the OpenAPI document', () => {
   });
 });
 
-/** What a team of the bank writes over the generated client. */
+/** A sample program that uses the generated client. */
 const program = `
 import * as lastro from './client.ts';
 
@@ -156,7 +156,7 @@ describe('a TypeScript client generated from it', () => {
     closing.defer(() => rm(folder, { recursive: true, force: true }));
     await writeFile(join(folder, 'openapi.json'), JSON.stringify(document));
     const source = await generateSource(join(folder, 'openapi.json'));
-    // The folder has no packages of its own.
+    // Use absolute import paths, because the folder has no node_modules.
     const withPaths = source.replaceAll(/"(@oazapfts\/runtime[^"]*)"/g, (_, name: string) =>
       JSON.stringify(fileURLToPath(import.meta.resolve(name))),
     );

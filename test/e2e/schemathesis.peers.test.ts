@@ -9,13 +9,13 @@ import { pythonPrograms } from '../services/python.ts';
 
 const run = promisify(execFile);
 
-/** Undefined where schemathesis can be had. */
+/** The reason to skip the test, or undefined if schemathesis can be installed. */
 const missing = await run('python3', ['-c', 'import venv']).then(
   () => undefined,
   () => 'skipped: there is no Python 3 with venv on this machine',
 );
 
-/** What an answer is held to: also an error must be one that the document names, with its headers and its form. */
+/** The schemathesis checks to run. Errors too must match the document's statuses, headers and schemas. */
 const checks = [
   'not_a_server_error',
   'status_code_conformance',
@@ -43,14 +43,14 @@ it.skipIf(missing)(`schemathesis finds no answer that OpenAPI does not name ${mi
       `${desk.url}/openapi.json`,
       '--header',
       `Authorization: Bearer ${token}`,
-      // Without a base, which only a migration brings, each answers 503.
+      // These routes respond with 503 until a migration has created the consórcio database.
       '--exclude-path-regex',
       '^/v1/consorcios/',
       '--checks',
       checks.join(','),
       '--phases',
       'examples,coverage,fuzzing',
-      // Examples and the edges of every schema come first; what is left of the time goes to random cases.
+      // Examples and schema boundary cases run first, and random cases use the remaining time.
       '--max-time',
       '120',
       '--workers',

@@ -1,2 +1,2 @@
-// The same tests, and one more start for each other way of ending.
+// Runs the same tests, plus an extra start for each other way of shutting down.
 import './up.pg.test.ts';

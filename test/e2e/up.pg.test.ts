@@ -15,10 +15,10 @@ import { parseConfig } from '../../src/platform/config.ts';
 import { runCommand } from '../services/command-line.ts';
 import { type LastroProcess, npmStart, processesNaming } from '../services/lastro-process.ts';
 
-// A start of the whole product is work for seconds: there are as few as prove something, all on one home.
+// Starting the whole product takes seconds, so these tests use as few starts as possible, all on one home.
 vi.setConfig({ testTimeout: 600_000 });
 
-// Also what a killed worker had in hand is taken over by then (20 s), on a machine that has much else to do.
+// Long enough for a killed worker's jobs to be taken over (20 s), even on a busy machine.
 const timeoutMs = 120_000;
 
 let folder: string;
@@ -79,7 +79,7 @@ const callsTo = async ({ api, issuer }: Addresses) => {
   };
 };
 
-/** Every order that was placed: however a run ended, the next one has it decided. */
+/** Keys of all placed orders. However a run ended, the next run must decide them. */
 const placed: string[] = [];
 
 const begin = async () => {
@@ -95,10 +95,10 @@ const begin = async () => {
   return { ...process, addresses, decided: calls.decided, place };
 };
 
-/** Beside them no sandbox starts, where the start ends before it would be needed. */
+/** Settings that prevent the sandbox from starting, for starts that fail before they need it. */
 const realSystems = { OIDC_ISSUER: 'http://127.0.0.1:1', PARTNERS_URL: 'http://127.0.0.1:1' };
 
-/** The same start in this process, for what is refused before anything serves. */
+/** Runs `up` in this process and expects it to fail with `words` before it serves anything. */
 const refused = async (env: NodeJS.ProcessEnv, words: string | RegExp): Promise<void> => {
   const config = parseConfig({
     LASTRO_HOME: home,
@@ -136,14 +136,15 @@ describe('npm start', () => {
     const second = await begin();
     expect(second.stderr()).toContain('PostgreSQL joined');
 
-    // The database is left to a command that stays, and to the run by one that does not.
+    // The database stays up while any user remains: the run after a command exits, or a command after the run
+    // exits.
     const config = parseConfig({ LASTRO_HOME: home });
     const visit = await openCommandPostgres(config, process.stderr);
     await visit.close();
     expect((await fetch(`${second.addresses.api}/readyz`)).status).toBe(200);
     const stay = await openCommandPostgres(config, process.stderr);
     await second.place(20);
-    // npm hands on the signal that the terminal has sent to all: two of them are one wish.
+    // npm forwards the SIGINT that the terminal also sends to the group, so the two must count as one.
     expect(await second.kill('SIGINT', 'group')).toBe(0);
     expect(second.stderr()).toContain('lastro: stopped');
     const inHand = await stay.pool.query("SELECT name FROM pgboss.job WHERE state = 'active'");
@@ -189,7 +190,7 @@ describe('npm start refuses, with a plain message and nothing left running', () 
   });
 
   it('a full disk', async () => {
-    // A limit on file size fails writes as a full disk does, for any user and without a file system of its own.
+    // A file size limit fails writes like a full disk, and needs neither root nor a separate file system.
     const wrap = ['/bin/sh', '-c', 'ulimit -f 2000; exec "$@"', 'sh'];
     const process = await start({ wrap, env: { ...realSystems, LASTRO_HOME: join(folder, 'full') } });
     expect(process.addresses).toBeUndefined();

@@ -14,7 +14,7 @@ const both: RegisterCommands = (program, context) => {
   registerTableChanges(program, context);
 };
 
-/** A database and a lake of their own, with `lastro load` and the lake's commands run in this process. */
+/** Creates a dedicated database and lake, and runs `lastro load` and the lake commands in this process. */
 export const startLoading = async (env: NodeJS.ProcessEnv = {}) => {
   const database = await testDatabase();
   const folder = await mkdtemp(join(tmpdir(), 'lastro-load-'));

@@ -17,7 +17,7 @@ const randomFrom = (start: number) => {
   };
 };
 
-/** What lengths, counts and syntax are sensitive to. */
+/** Byte sequences that are likely to break lengths, counts and syntax. */
 const tokens = [
   '00',
   'ff',
@@ -64,7 +64,7 @@ const say = (line: string): void => {
   try {
     writeSync(1, `${line}\n`);
   } catch {
-    // The pipe is full; a missing name of a case that passed does no harm.
+    // The pipe is full. Losing a case's name is harmless if the case passes.
   }
 };
 

@@ -61,7 +61,7 @@ export const workbookOf = (rows: readonly (readonly WorkbookCell[])[]): Promise<
 export type WorkbookSheet = {
   name: string;
   rows: readonly (readonly WorkbookCell[])[];
-  /** Ranges such as `E2:E4`. */
+  /** Merged cell ranges, such as `E2:E4`. */
   merged?: readonly string[];
   hiddenRows?: readonly number[];
 };

@@ -11,7 +11,7 @@ import { testDatabase } from '../services/postgres.ts';
 export const deployedDatabase = async (): Promise<AsyncDisposable & { url: string }> => {
   const database = await testDatabase();
   const url = new URL(database.url);
-  // Roles belong to the server, which other tests share.
+  // Use a unique role name, because roles are server-wide and other tests share the server.
   const role = `desk_${randomBytes(4).toString('hex')}`;
   const local = (text: string): string =>
     text

@@ -15,7 +15,7 @@ import { deployedDatabase } from './deployed-database.ts';
 
 const opened = new AsyncDisposableStack();
 let databaseUrl: string;
-/** The samples of an API and a worker that have never had an order. */
+/** The metric samples of an API and a worker that have never had an order. */
 let samples: string[];
 
 beforeAll(async () => {
@@ -60,14 +60,14 @@ it('an idle process exports every metric that the infrastructure names', async (
     ...files.flatMap((text) =>
       [...text.matchAll(/(?<![\w.])lastro_[a-z\d_]+\b(?! += )/g)].map(([name]) => name),
     ),
-    // Other rules are silent if their metric has no series.
+    // Of the rules, check only those that use `absent`. The others do not fire if their metric has no series.
     ...[...managedRules().matchAll(/absent\w*\((lastro_\w+)/g)].map(([, name]) => name),
   ]);
   for (const databaseName of [deployment.database.role, 'lastro_migrate', 'lastro_work'])
     names.delete(databaseName);
   expect(names).toContain(deployment.metrics.scaling.name);
   expect([...names].filter((name) => !isExported(name))).toEqual([]);
-  // This one has a series only while an order waits.
+  // This metric has a series only while an order is waiting.
   expect(isExported('lastro_orders_waiting_seconds')).toBe(false);
 });
 

@@ -27,14 +27,19 @@ const pipelines: Record<CreditTable, ReturnType<typeof applications>> = {
   eventos: events(pipelineKit),
 };
 
-/** What is captured of the portfolio; nobody applies after `lastApplication` (default: `to`). */
+/**
+ * The date range of the portfolio to load. There are no applications after `lastApplication` (default: `to`).
+ */
 export type PortfolioDays = {
   readonly from: string;
   readonly to: string;
   readonly lastApplication?: string;
 };
 
-/** The silver tables of the example's pipelines in a session, as their captures of these days would fill them. */
+/**
+ * Creates the example pipelines' silver tables in a DuckDB session, as if the pipelines had run for these
+ * days.
+ */
 export const fillSilver = async (
   { connection, folder }: DuckSession,
   { from, to, lastApplication = to }: PortfolioDays,
@@ -53,7 +58,7 @@ export const fillSilver = async (
   }
 };
 
-/** The gold tables of the example, by the SQL of its pipelines. */
+/** Creates the example's gold tables with its pipelines' SQL. */
 export const fillGold = async ({ connection }: DuckSession): Promise<void> => {
   for (const { gold = [] } of Object.values(pipelines))
     for (const { name, sql } of gold) await connection.run(`CREATE OR REPLACE TABLE gold.${name} AS ${sql}`);
@@ -68,7 +73,7 @@ const columnsOf = async ({ connection }: DuckSession, relation: string) =>
 
 export type CreditLake = PeopleDeps & { readonly test: TestLake; readonly close: () => Promise<void> };
 
-/** A database with such a lake, and what models are learned and watched with. */
+/** Opens a database with the credit lake, and the dependencies for training and monitoring models. */
 export const openCreditPortfolio = async (days: PortfolioDays) => {
   const database = await testDatabase();
   const lake = await creditLake(database.pool, days);

@@ -17,7 +17,7 @@ const variable = (name: string, bins: readonly ReturnType<typeof bin>[]) => ({
   bins: [...bins, missing],
 });
 
-/** A small card: delays and a well used limit take points. */
+/** A small scorecard in which late payments and high limit usage lose points. */
 export const smallArtefact: Artefact = {
   format: 1,
   model: 'giro',
@@ -53,7 +53,7 @@ export const smallEvaluation: Evaluation = {
   blind: false,
 };
 
-/** Keeps a version that nobody had to learn. */
+/** Stores a fixed model version without training. */
 export const givenVersion = (
   pool: Pool,
   change: Partial<Artefact> = {},

@@ -21,7 +21,7 @@ export type ReferenceSet = {
 
 const german = [1, 3, 4, 6, 7, 9, 10, 12, 14, 15, 17, 19, 20];
 
-// Not here: PAKDD 2010, as no copy of it says under which licence it may be used.
+// PAKDD 2010 is omitted because no copy of it states a licence.
 export const referenceSets: readonly ReferenceSet[] = [
   {
     name: 'German',

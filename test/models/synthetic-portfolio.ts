@@ -48,7 +48,10 @@ export const syntheticPortfolio = () => {
   return `id,dia,nota,restricao,vencido,dias_sem_atraso,loja,setor,mau,mau_choque\n${rows.join('\n')}\n`;
 };
 
-/** A definition over that portfolio in `credito.carteira`. A variable is its kind, or its fields. */
+/**
+ * Returns a model definition over the synthetic portfolio in `credito.carteira`. Each variable is a kind or
+ * an object of fields.
+ */
 export const portfolioModel = (
   name,
   variables,

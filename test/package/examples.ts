@@ -18,7 +18,10 @@ export const examplesOf = async (page) => {
   });
 };
 
-/** The first expected line that the output lacks, in order. `…` matches anything, and runs of blanks are equal. */
+/**
+ * Returns the first expected line that is missing from the output, matching in order. `…` matches anything,
+ * and whitespace is collapsed.
+ */
 export const missingLine = (output, expected) => {
   const squeeze = (text) => text.replaceAll(/\s+/g, ' ');
   const text = squeeze(output);
@@ -55,7 +58,7 @@ export const runScript = async (cwd, script, ports, env) => {
   try {
     process.kill(-child.pid, 'SIGTERM');
   } catch {
-    // It left nothing behind.
+    // The script left no background process.
   }
   await closed;
   return { code, output };

@@ -14,7 +14,10 @@ const underUp = async (folder, env, stack) => {
   return { api: up.api, issuer: up.issuer };
 };
 
-/** The sandbox serves as issuer and mail server only: no partner system is configured. */
+/**
+ * Starts `lastro api` and `lastro worker`. The sandbox serves only as issuer and mail server; no partner is
+ * configured.
+ */
 const underApiAndWorker = async (folder, env, stack) => {
   const sandbox = await startSandbox({ port: await freePort(), home: join(folder, 'issuer'), companies: 0 });
   stack.defer(() => sandbox.close());

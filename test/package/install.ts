@@ -9,7 +9,9 @@ import { promisify } from 'node:util';
 const checkout = join(import.meta.dirname, '../..');
 const scratch = process.env.LASTRO_PACKAGE_TESTS;
 
-/** A user's shell: the machine's own Node, and nothing that `npm run` or this checkout added. */
+/**
+ * A user's shell environment: the machine's own Node, without anything that `npm run` or this checkout added.
+ */
 export const userEnv = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(
@@ -71,7 +73,10 @@ export const installed = (source = 'tarball') => {
   return installations.get(source);
 };
 
-/** The command without npx, as after a global install: the machine's Node starts the launcher. */
+/**
+ * Returns the path of the `lastro` launcher, which the machine's Node runs directly, as after a global
+ * install.
+ */
 export const launcher = (folder) => join(folder, 'node_modules/.bin/lastro');
 
 /** Starts a service and waits for its line of JSON. */

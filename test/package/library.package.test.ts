@@ -40,7 +40,7 @@ describe("the command on the machine's Node", () => {
   });
 
   it('loads every command group', async () => {
-    // The completion script is generated from all of them.
+    // Generating the completion script loads every command group.
     const script = await run(folder, [launcher(folder), 'completion', 'bash']);
     for (const path of ['sandbox cases', 'migrate assess', 'model train'])
       expect(script).toContain(`'lastro ${path}'`);

@@ -58,7 +58,7 @@ export const startServer = async (home: string): Promise<Server> => {
   };
 };
 
-/** A WAL receiver, as `lastro backup` runs one. `ended` rejects if it gives up. */
+/** A WAL receiver, as in `lastro backup`. `ended` rejects if it fails permanently. */
 export type Receiver = {
   readonly log: string[];
   readonly ended: Promise<void>;
@@ -90,7 +90,10 @@ export const startReceiver = (
   };
 };
 
-/** A new database and an empty backup store in a temporary folder. Everything that `opened` has is closed with it. */
+/**
+ * Creates a database and an empty backup store in a temporary folder. Both are released when `opened` is
+ * disposed.
+ */
 export const openBackedUp = async (opened: AsyncDisposableStack) => {
   const root = await mkdtemp(join(tmpdir(), 'lastro-recovery-'));
   opened.defer(() => rm(root, { recursive: true, force: true }));

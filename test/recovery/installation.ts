@@ -26,14 +26,17 @@ import { startVersionedS3, type VersionedS3 } from '../services/versioned-s3.ts'
 /** How a command ended. `error` is the message of an expected failure. */
 export type Outcome = { stdout: string; stderr: string; exitCode: number; error?: string };
 
-/** An object store and DynamoDB that stay as they are while the database is replaced, and commands in this process. */
+/**
+ * An object store and DynamoDB table that persist while the database is replaced, with commands run in this
+ * process.
+ */
 export type Installation = {
   readonly folder: string;
   readonly env: Record<string, string>;
   readonly dynamo: OrdersStandIn;
   readonly s3: VersionedS3 | undefined;
   readonly pool: () => Pool;
-  /** Ends the connections to the present database, and uses this one from now on. */
+  /** Closes the connections to the current database and switches to `url`. */
   readonly connect: (url: string | undefined) => Promise<void>;
   readonly context: () => CliContext;
   readonly attempt: (...args: string[]) => Promise<Outcome>;
@@ -46,7 +49,9 @@ export type Installation = {
   readonly close: () => Promise<void>;
 };
 
-/** On `s3` the bucket is versioned, has a replica, and lists few entries a page. */
+/**
+ * Opens a test installation. With `s3`, the bucket is versioned, has a replica and uses small listing pages.
+ */
 export const openInstallation = async (kind: 'directory' | 's3' = 'directory'): Promise<Installation> => {
   await using opened = new AsyncDisposableStack();
   const folder = await mkdtemp(join(tmpdir(), 'lastro-installation-'));
@@ -146,7 +151,7 @@ export const runCommandLine = async (
   }
 };
 
-/** The nightly maintenance of all tables, by the installation's clock. */
+/** Runs the nightly maintenance of all tables, using the installation's clock. */
 export const maintain = (site: Installation): Promise<void> =>
   site.withLake(async (lake) => {
     const session = await openDuckDb({ temporaryParent: site.folder, threads: 1 });
@@ -208,7 +213,10 @@ export const query = async <Row>(site: Installation, sql: string): Promise<Row[]
 export const storedKeys = (site: Installation): Promise<string[]> =>
   site.withLake(async ({ store }) => (await Array.fromAsync(store.list(''), ({ key }) => key)).sort());
 
-/** Every object, every older version of one and every replica that contains one of these texts, also inside Parquet. */
+/**
+ * Returns the keys of all objects, older versions and replicas that contain one of `texts`, including inside
+ * Parquet files.
+ */
 export const objectsNaming = async (site: Installation, texts: readonly string[]): Promise<string[]> => {
   const objects = site.s3
     ? [...site.s3.versions].flatMap(([key, versions]) =>

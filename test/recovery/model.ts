@@ -22,11 +22,11 @@ import {
 } from './installation.ts';
 import type { World } from './world.ts';
 
-/** What must be true of the installation, whatever was restored. */
+/** The expected state of the installation, which must hold after any restore. */
 export type Model = {
   /** Orders that were put into DynamoDB and not erased, with their requesters. */
   readonly orders: Map<string, string>;
-  /** People who may get orders, and those whose erasure succeeded. */
+  /** CPFs that may get new orders. `erased` has those whose erasure succeeded. */
   readonly people: string[];
   readonly erased: string[];
   readonly holds: Set<string>;
@@ -49,14 +49,14 @@ export const newModel = (): Model => ({
   serial: 3,
 });
 
-/** A whole number below `limit`, from the sequence's seed. */
+/** Returns a seeded random integer below `limit`. */
 export type Draw = (limit: number) => number;
 
 type Step = (world: World, model: Model, draw: Draw) => Promise<unknown>;
 
 const pick = <T>(items: readonly T[], draw: Draw): T => items[draw(items.length)] as T;
 const areas = ['CRD01', 'CRD02'];
-/** BACKUP_KEEP_DAYS. */
+/** The value of BACKUP_KEEP_DAYS. */
 const windowDays = 7;
 
 const addOldOrders: Step = ({ site }, model, draw) => {
@@ -89,7 +89,7 @@ const exportDesk = (site: Installation): Promise<unknown> =>
     });
   });
 
-/** The desk keeps an open order, and a restore can make a cancelled one open again. */
+/** Cancels a person's open orders. Erasure skips open orders, and a restore can reopen a cancelled one. */
 const cancelOpenOrders = async ({ site, api }: World, cpf: string): Promise<void> => {
   const { rows } = await site
     .pool()
@@ -102,7 +102,7 @@ const erase: Step = async (world, model, draw) => {
   const { site } = world;
   const cpf = pick(model.people, draw);
   await cancelOpenOrders(world, cpf);
-  // An erasure is refused while a killed run has left a batch unproven.
+  // Erasure is refused while a killed run has left an unverified batch.
   await site.lastro('archive', 'run');
   const { exitCode, stdout, error } = await site.attempt(
     'erase',
@@ -133,7 +133,7 @@ const restore: Step = async (world, model, draw) => {
     expect(await site.attempt('archive', 'run')).toMatchObject({ exitCode: 1 });
     expect(await storedKeys(site)).toEqual(before);
   }
-  // As if the leases of the runs that were cut off had expired, which takes 30 seconds.
+  // Expire the leases of interrupted runs instead of waiting 30 seconds.
   await site
     .pool()
     .query(`UPDATE leases SET expires_at = now() - interval '1 second' WHERE name NOT LIKE 'backup/%'`);
@@ -141,7 +141,7 @@ const restore: Step = async (world, model, draw) => {
   await checkInvariants(world, model);
 };
 
-/** By name, with their weights. */
+/** The random steps by name, each with its weight. */
 export const steps: Record<string, readonly [number, Step]> = {
   order: [
     2,
@@ -271,7 +271,7 @@ const checkArchive = (site: Installation, model: Model): Promise<void> =>
     }
   });
 
-/** The pipeline's, the stream's and the export's tables have exactly what the database says they have. */
+/** Checks that the pipeline, stream and export tables have exactly the rows that the database records. */
 const checkLedgers = async (site: Installation): Promise<void> => {
   await exportDesk(site);
   const pairs = [

@@ -4,7 +4,7 @@ import { openVirtualClock, type VirtualClock } from './virtual-clock.ts';
 
 export const minute = 60_000;
 
-/** Returns a function that lets time pass, and fails if two regions accept orders at any moment. */
+/** Returns a function that advances the clock and fails if two regions ever accept orders at once. */
 export const passTimeOn =
   (clock: VirtualClock) =>
   (ms: number, ...regions: SimulatedRegion[]): Promise<void> =>
@@ -29,7 +29,10 @@ export const withReplica = (clock: VirtualClock, seed: number) => {
 
 type Size = { readonly processes: number; readonly minutes: number };
 
-/** External database: no process exits while all is well, and one region accepts orders through failover and failback. */
+/**
+ * Checks, with an external database, that no process exits while healthy and that one region accepts orders
+ * through failover and failback.
+ */
 export const checkFailoverAndFailback = async (
   first: 'primary' | 'standby',
   { processes, minutes }: Size,
@@ -65,7 +68,10 @@ export const checkFailoverAndFailback = async (
   ]);
 };
 
-/** Embedded database: one process renews, and no other exits, although the renewer is killed six times. */
+/**
+ * Checks, with an embedded database, that one process renews the lease and no other exits, although the
+ * renewer is killed six times.
+ */
 export const checkRenewerReplacement = async ({ processes, minutes }: Size): Promise<void> => {
   const clock = openVirtualClock();
   const { addRegion, objects } = simulateRegions(clock, 7);

@@ -9,7 +9,7 @@ import { openWorld } from './world.ts';
 const seeds = Number(process.env['LASTRO_RESTORE_SEEDS'] ?? 20);
 const length = 14;
 
-/** The names of random steps, and the source of further random numbers. */
+/** Returns a seeded sequence of step names, and the generator for further random draws. */
 const sequenceOf = (among: Record<string, readonly [number, unknown]>, seed: number) => {
   const weighted = Object.entries(among).flatMap(([name, [weight]]) => Array<string>(weight).fill(name));
   const { int } = random(seed);

@@ -27,7 +27,7 @@ it('the runbook for a lost database, followed as typed, ends with a working inst
   await using opened = new AsyncDisposableStack();
   const folder = await mkdtemp(join(tmpdir(), 'lastro-runbook-'));
   opened.defer(() => rm(folder, { recursive: true, force: true }));
-  // `npx lastro` is this checkout.
+  // Put a fake `npx` on the PATH, so that `npx lastro` runs this checkout.
   await mkdir(join(folder, 'bin'));
   await writeFile(
     join(folder, 'bin', 'npx'),

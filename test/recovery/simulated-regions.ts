@@ -8,17 +8,20 @@ export const ttlMs = 30_000;
 /** An orchestrator replaces a process that exited after about a minute. */
 const restartMs = 60_000;
 
-/** The claim in one database. A replica shares this object with its writer; a diverged copy has its own. */
+/**
+ * The active-region claim in one database. A replica shares this object with its writer; a diverged copy has
+ * its own.
+ */
 export type ClaimRow = { region?: string; renewedAt: number };
 
 export type SimulatedRegion = {
   readonly name: string;
   readonly store: Store;
-  /** How this region's requests to the lease store end. */
+  /** The state of this region's connection to the lease store. */
   link: 'up' | 'refused' | 'silent';
-  /** undefined: the embedded database. */
+  /** The region's external database, or undefined for the embedded one. */
   database: { isWritable: boolean; row: ClaimRow } | undefined;
-  /** Processes that hold the lease. */
+  /** Number of processes that hold the lease. */
   working: number;
   readonly exits: string[];
   readonly log: string[];
@@ -32,7 +35,7 @@ export type SimulatedRegion = {
 const notFound = new ObjectNotFoundError('record', 's3://lease');
 const exists = new ObjectExistsError('record', 's3://lease');
 
-/** A lease store 200 ms (±20 %) away, in virtual time, and the regions that use it. */
+/** Simulates a lease store with a 200 ms (±20%) round trip, and the regions that use it, in virtual time. */
 export const simulateRegions = (clock: VirtualClock, seed: number) => {
   const { sleep } = clock;
   let state = seed;

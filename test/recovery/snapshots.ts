@@ -2,7 +2,7 @@ import { openPool } from '../../src/platform/postgres/pool.ts';
 import { testDatabase } from '../services/postgres.ts';
 import type { Installation } from './installation.ts';
 
-/** Copies of an installation's database, as a provider such as Aurora makes them: nothing in a copy shows that it is one. */
+/** Database snapshots like those of a provider such as Aurora: nothing in a copy shows that it is a copy. */
 export type Snapshots = {
   readonly url: () => string;
   /** Copies the database, and returns a function that makes the copy the installation's database. */

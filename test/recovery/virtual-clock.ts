@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { LeaseClock } from '../../src/recovery/region/timing.ts';
 
-/** Timers that are due within the same tick wake together, which keeps an hour of many processes quick. */
+/** Timers due within the same tick fire together, which keeps long simulations of many processes fast. */
 const tickMs = 20;
 
 export type VirtualClock = LeaseClock & {
-  /** Lets time pass. `afterTick` runs whenever something has happened. */
+  /** Advances the clock by `ms`. `afterTick` runs after each tick in which a timer fired. */
   readonly advance: (ms: number, afterTick?: () => void) => Promise<void>;
 };
 

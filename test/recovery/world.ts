@@ -11,7 +11,10 @@ import { copyTemplateCluster } from '../services/template-cluster.ts';
 import { type Receiver, type Server, startReceiver, startServer } from './backed-up.ts';
 import { type Installation, openInstallation } from './installation.ts';
 
-/** One row a day, so that the table must have exactly the days that the ledger calls done. */
+/**
+ * A pipeline with one row per day, so that its table must have exactly the days that the ledger marks as
+ * done.
+ */
 const pipeline = `
 export default ({ definePipeline }) =>
   definePipeline({
@@ -33,7 +36,10 @@ export type World = {
   readonly api: () => Desk;
   /** The database's time. */
   readonly now: () => Promise<Date>;
-  /** Loses the database and restores it as it was at a time. Returns whether Lastro noticed that it is behind. */
+  /**
+   * Destroys the database and restores it to time `at`. Returns whether Lastro detects that it is behind the
+   * object store.
+   */
   readonly restore: (at: Date) => Promise<boolean>;
   readonly reconcile: () => ReturnType<typeof reconcile>;
   readonly close: () => Promise<void>;

@@ -6,7 +6,7 @@ import { evaluationIntervalMs, openWatch } from '../../src/alerts/watch.ts';
 import { silentLog } from '../../src/platform/log.ts';
 import type { Metrics } from '../../src/platform/metrics.ts';
 
-/** Each type of alert has a person of its own. */
+/** Each alert type is routed to a different person. */
 const people = { infrastructure: 'ana', application: 'bia', security: 'caio', business: 'dora' };
 
 const routes = readRoutes(
@@ -21,13 +21,17 @@ const routes = readRoutes(
 );
 
 export type AlertWatch = {
-  /** Who is told what within a minute, or within the minute that begins later: `ana [Crítico] Nenhum worker está em execução`. */
+  /**
+   * Returns the notifications sent within a minute that starts `laterMs` from now, such as `ana [Crítico]
+   * Nenhum worker está em execução`.
+   */
   readonly notifiedWithinAMinute: (laterMs?: number) => Promise<string[]>;
   readonly close: () => Promise<void>;
 };
 
 /**
- * Holds the rules that are shipped against real metrics. Only the time between rounds is played: `pass` is told of it.
+ * Evaluates the shipped alert rules against real metrics. Only the time between rounds is simulated, and is
+ * reported to `pass`.
  */
 export const openAlertWatch = async ({
   db,
@@ -60,7 +64,7 @@ export const openAlertWatch = async ({
   return {
     notifiedWithinAMinute: async (laterMs = 0) => {
       told = [];
-      // Every other round of a minute: each asks for all metrics.
+      // Run only every second round of the minute, because each round collects all metrics.
       for (const ms of [laterMs + 2 * evaluationIntervalMs, 2 * evaluationIntervalMs]) {
         now += ms;
         pass(ms);

@@ -5,19 +5,19 @@ import type { AddressInfo } from 'node:net';
 export type AthenaResult = {
   columns?: { name: string; type: string; precision?: number; scale?: number }[];
   rows?: (string | null)[][];
-  /** Of GetQueryResults, the header row included. */
+  /** Rows per GetQueryResults page, including the header row. */
   pageSize?: number;
-  /** GetQueryExecution says RUNNING so many times; Infinity: it never ends. */
+  /** Number of times that GetQueryExecution reports RUNNING. With Infinity the query never ends. */
   running?: number;
   failure?: string;
-  /** 1 Athena's own, 2 the user's, 3 other. */
+  /** The AthenaError category: 1 system, 2 user, 3 other. */
   failureCategory?: number;
   statementType?: 'DML' | 'DDL' | 'UTILITY';
-  /** Where the manifest of an UNLOAD is. */
+  /** The location of an UNLOAD's manifest. */
   manifest?: string;
 };
 
-/** What StartQueryExecution was asked. Parameters are literals, as Athena takes them. */
+/** The input of StartQueryExecution. Parameters are SQL literals, as Athena requires. */
 export type AthenaStart = {
   readonly sql: string;
   readonly parameters: readonly string[];
@@ -29,7 +29,7 @@ export type AthenaStandIn = {
   /** Names of the actions, in order, with their input. */
   calls: { action: string; input: Record<string, unknown> }[];
   stopped: string[];
-  /** Refuses the next calls of any kind. */
+  /** Fails the next calls, of any action, with these errors. */
   spoil: (...faults: { status: number; type: string }[]) => void;
   close: () => Promise<void>;
 };

@@ -9,12 +9,12 @@ export type AwsEmulator = {
   readonly endpoint: string;
   readonly region: string;
   readonly credentials: { accessKeyId: string; secretAccessKey: string };
-  /** Calls a service that the desk has no client of, such as `secretsmanager.GetSecretValue`. */
+  /** Calls an AWS operation for which Lastro has no SDK client, such as `secretsmanager.GetSecretValue`. */
   readonly call: (target: string, input: object) => Promise<Record<string, unknown>>;
   readonly close: () => Promise<void>;
 };
 
-/** MiniStack: many services of AWS on one port, written by others from the same documents. Needs Python 3 with venv. */
+/** Starts MiniStack, a third-party emulator of many AWS services on one port. Needs Python 3 with venv. */
 export const startAws = async (): Promise<AwsEmulator> => {
   const programs = await pythonPrograms('ministack', '1.5.33');
   const port = await freePort();

@@ -1,14 +1,14 @@
-/** What a browser does with redirections and cookies, as far as signing in needs it. */
+/** A minimal browser for sign-in tests, which handles redirects and cookies. */
 export type PlainBrowser = {
   readonly go: (
     address: string,
     options?: { form?: Record<string, string>; json?: unknown; headers?: Record<string, string> },
   ) => Promise<{ status: number; url: string; text: string }>;
-  /** With the line that set each; by name, and where they are not for the whole host, by name and path. */
+  /** Cookies with their Set-Cookie lines, keyed by name, or by name and path if the path is not `/`. */
   readonly cookies: Map<string, { name: string; value: string; path: string; line: string }>;
 };
 
-/** Follows redirections until a page is there, or until an address begins with `stopAt`. */
+/** Opens a browser that follows redirects until it reaches a page or a URL that starts with `stopAt`. */
 export const openBrowser = ({ stopAt }: { stopAt?: string } = {}): PlainBrowser => {
   const cookies: PlainBrowser['cookies'] = new Map();
   const go: PlainBrowser['go'] = async (address, { form, json, headers = {} } = {}) => {

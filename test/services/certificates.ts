@@ -12,7 +12,7 @@ export const opensslMissing =
 
 type Issued = { certificate: forge.pki.Certificate; key: forge.pki.rsa.PrivateKey };
 
-/** Writes NAME.pem and NAME.key. Without an issuer, the certificate is an authority's own. */
+/** Writes NAME.pem and NAME.key. Without an issuer, it creates a self-signed CA certificate. */
 const issue = (folder: string, name: string, issuer?: Issued): Issued => {
   const pem = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({
     type: 'pkcs8',
@@ -48,9 +48,9 @@ export const makeCertificates = async () => {
   const text = (name: string): string => readFileSync(join(folder, name), 'utf8');
   return {
     folder,
-    /** Paths, as a connection's `tls` takes them. */
+    /** File paths, for a connection's `tls` option. */
     client: { ca: join(folder, 'ca.pem'), cert: join(folder, 'client.pem'), key: join(folder, 'client.key') },
-    /** Texts, as a Node server takes them. */
+    /** PEM contents, for a Node TLS server. */
     server: { ca: text('ca.pem'), cert: text('server.pem'), key: text('server.key') },
     remove: () => rm(folder, { recursive: true, force: true }),
   };

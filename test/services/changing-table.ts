@@ -9,10 +9,13 @@ export type ChangeRecord = { id: number; dia?: string; estado?: string; op?: 'd'
 
 const dayOf = (n: number): string => new Date(Date.UTC(2024, 0, 1 + n)).toISOString().slice(0, 10);
 
-/** A record of a key, in the month that the key belongs to. */
+/** Returns a record for a key, dated in a month derived from the key. */
 export const record = (id: number, estado = 'a'): ChangeRecord => ({ id, dia: dayOf(31 * (id % 3)), estado });
 
-/** A pipeline whose source returns what `take` is given, one day after the other, and the tables that it should produce. */
+/**
+ * Returns a pipeline whose source serves the records passed to `take`, one day at a time, and a model of its
+ * expected tables.
+ */
 export const changingTable = (
   fixture: PipelineFixture,
   name: string,
@@ -61,7 +64,7 @@ export const changingTable = (
     (await fixture.rows(table, `concat_ws(' ', ${columns}) AS line`)).map(({ line }) => String(line)).sort();
   return {
     pipeline,
-    /** Runs the next day with these records, at most one for each key. A run that throws is repeated by `retry`. */
+    /** Runs the pipeline for the next day with these records, at most one per key. */
     take: async (
       records: readonly ChangeRecord[],
       deps: Partial<PipelineDeps> = {},
@@ -85,7 +88,10 @@ export const changingTable = (
   };
 };
 
-/** Changed, repeated, moved to another month, deleted and new keys among the first `keys`. The same for the same seed. */
+/**
+ * Generates seeded changes around the first `keys` keys: updates, repeats, moves to another month, deletes
+ * and inserts.
+ */
 export const randomChanges = (seed: number, keys: number, count: number): ChangeRecord[] => {
   let state = seed * 7919 + 1;
   const next = (below: number): number => {

@@ -1,7 +1,10 @@
 import { existsSync } from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
 
-/** `CHROMIUM`, or where Debian's packages and macOS put it. Without the code of windows a page costs a third less. */
+/**
+ * Candidate Chromium paths: `CHROMIUM`, then the Debian and macOS locations. The headless shell is a third
+ * cheaper per page.
+ */
 const places = [
   process.env.CHROMIUM,
   '/usr/bin/chromium-headless-shell',
@@ -13,18 +16,18 @@ const places = [
 const executable = (): string | undefined =>
   places.find((path): path is string => path !== undefined && path !== '' && existsSync(path));
 
-/** Why there is no browser to test in; undefined: there is one. */
+/** Returns the reason to skip browser tests, or undefined if Chromium is installed. */
 export const chromiumMissing = (): string | undefined =>
   executable() ? undefined : 'no Chromium: apt-get install chromium-headless-shell, or set CHROMIUM to one';
 
-/** A browser that talks to nobody but the pages it is sent to. The caller closes it. */
+/** Launches Chromium with background networking disabled. The caller must close it. */
 export const openChromium = async (): Promise<Browser> => {
   const executablePath = executable();
   if (!executablePath) throw new Error(`expected Chromium, found none: ${chromiumMissing()}`);
   return chromium.launch({
     executablePath,
     args: [
-      // As root, as in a container, Chromium has no sandbox of its own; it sees this machine's pages only.
+      // Chromium's sandbox does not work as root, as in a container. The tests open only local pages.
       '--no-sandbox',
       '--disable-gpu',
       // Pages of one context share the process that has compiled the portal's code.

@@ -33,7 +33,7 @@ const plain = (attributes: Attribute[]): Record<string, unknown> =>
 
 export type Collector = { endpoint: string; spans: CollectedSpan[]; close: () => Promise<void> };
 
-/** An OpenTelemetry collector that only remembers (OTLP over HTTP, JSON). */
+/** Starts an OpenTelemetry collector (OTLP over HTTP, JSON) that stores spans in memory. */
 export const startCollector = async (): Promise<Collector> => {
   const spans: CollectedSpan[] = [];
   const server = createServer((request, response) => {

@@ -6,7 +6,7 @@ import { parseConfig } from '../../src/platform/config.ts';
 
 export type CommandRun = { readonly stdout: string; readonly stderr: string };
 
-/** Runs one command line in this process, on a database of the test. A ExpectedError is thrown as it is. */
+/** Runs a command line in this process against a test database. An ExpectedError propagates to the caller. */
 export const runCommand = async (
   register: RegisterCommands,
   args: readonly string[],

@@ -4,12 +4,12 @@ import { type AddressInfo, connect } from 'node:net';
 
 export type ConnectProxy = {
   readonly url: string;
-  /** What it was asked to lead to, and with which credentials. */
+  /** The target and credentials of each CONNECT request. */
   readonly asked: { readonly to: string; readonly as: string | undefined }[];
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 };
 
-/** A proxy as at the edge of a company's network: it only knows CONNECT, and leads all of them to one local port. */
+/** Starts a corporate-style proxy that supports only CONNECT and sends every tunnel to one local port. */
 export const startConnectProxy = async (port: number): Promise<ConnectProxy> => {
   const asked: ConnectProxy['asked'] = [];
   const proxy = createServer((_, response) => response.writeHead(405).end());

@@ -32,17 +32,20 @@ export type ConsolidateFixture = {
   /** The directory of small files. */
   readonly inbox: string;
   readonly source: () => Promise<Source>;
-  /** Writes one small file; `minute` makes the time of its last write. */
+  /** Writes one small file. `minute` sets its modification time. */
   readonly put: (key: string, content: string | Uint8Array, minute?: number) => Promise<void>;
   readonly run: (deps?: Partial<ConsolidateDeps>) => Promise<Consolidated>;
   /** Rows of a table, read from its live files by hyparquet. */
   readonly rows: (table?: string) => Promise<Row[]>;
-  /** The same by icebird, from the table's metadata on. */
+  /** Rows of a table, read by icebird starting from the table's metadata. */
   readonly icebirdRows: (table?: string) => Promise<Row[]>;
   readonly close: () => Promise<void>;
 };
 
-/** A lake, an inbox and what a consolidation needs, in a temporary folder. The clock moves a minute a run. */
+/**
+ * Creates a lake, an inbox and consolidation dependencies in a temporary folder. Each run advances the clock
+ * by a minute.
+ */
 export const consolidateFixture = async (pool: Pool): Promise<ConsolidateFixture> => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-consolidate-'));
   const inbox = join(folder, 'inbox');
@@ -56,7 +59,7 @@ export const consolidateFixture = async (pool: Pool): Promise<ConsolidateFixture
     files: await openFileCache({ store, folder: join(folder, 'cache'), maxBytes: 1e9 }),
     clock: () => new Date(now),
     stagingFolder: join(folder, 'staging'),
-    // The process of the tests holds what earlier ones left in its memory.
+    // A high memory limit, because the test process still holds memory from earlier tests.
     limits: { ...defaultLimits, memoryBytes: 4e9 },
   };
   const source = (): Promise<Source> => openSource(inbox, { region: 'sa-east-1' });
@@ -83,7 +86,7 @@ export const consolidateFixture = async (pool: Pool): Promise<ConsolidateFixture
   };
 };
 
-/** A fixture of its own for each test of the file, all on one database. */
+/** Registers hooks that give each test a new consolidation fixture on a shared database. */
 export const eachTestConsolidates = (
   use: (made: { database: TestDatabase; fixture: ConsolidateFixture }) => void,
 ): void => {
@@ -131,7 +134,7 @@ const icebirdRows = async (lake: Lake, table: string): Promise<Row[]> => {
   }
 };
 
-/** icebird reads over fetch, and Node's has no `file:`. */
+/** A `fetch` for `file:` URLs, which icebird needs and Node's `fetch` does not support. */
 const fetchFile: typeof fetch = async (input, init) => {
   const path = fileURLToPath(String(input));
   const { size } = await stat(path);

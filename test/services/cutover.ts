@@ -17,12 +17,12 @@ export type CutoverFixture = StandInFixture & {
     action: () => Promise<unknown>,
     nth?: number,
   ) => void;
-  /** Queries that the source got, and table rows that it touched, while it was frozen. */
+  /** The queries that the source received while frozen. `frozenRows` counts the rows that they scanned. */
   readonly frozenQueries: readonly string[];
   readonly frozenRows: () => number;
 };
 
-/** Runs `work` on a source that has been moved and validated, unless `isMoved` is false. */
+/** Runs `work` on a source that has been migrated and validated, unless `isMoved` is false. */
 export const withCutover = (
   script: string,
   work: (fixture: CutoverFixture) => Promise<void>,

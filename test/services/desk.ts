@@ -20,9 +20,9 @@ import { type TestDatabase, testDatabase } from './postgres.ts';
 export type ApiResponse<Body> = { status: number; headers: Headers; text: string; body: Body };
 
 export type CallOptions = {
-  /** A bearer token; null: none. Default: the area CRD01's own system, which may read and write orders. */
+  /** The bearer token, or null for none. Default: a token of area CRD01 that can read and write orders. */
   as?: string | null;
-  /** An object goes as JSON, a text as it is. */
+  /** The request body. An object is sent as JSON, and a string unchanged. */
   body?: unknown;
   headers?: Record<string, string>;
 };
@@ -41,16 +41,16 @@ export type Desk = {
     path: string,
     options?: CallOptions,
   ) => Promise<ApiResponse<Body>>;
-  /** Places an order that must be taken. */
+  /** Places an order, and throws unless it is accepted. */
   readonly place: (request: object, options?: CallOptions) => Promise<OrderView>;
   readonly order: (orderKey: string, options?: CallOptions) => Promise<OrderView>;
-  /** Polls an order until it is as asked. */
+  /** Polls an order until the predicate `is` returns true. */
   readonly until: (
     orderKey: string,
     is: (order: OrderView) => boolean,
     options?: CallOptions,
   ) => Promise<OrderView>;
-  /** Places an order and waits for its end. */
+  /** Places an order and waits until it is completed or failed. */
   readonly decide: (request: object, options?: CallOptions) => Promise<OrderView>;
   readonly startWorker: () => Promise<void>;
   readonly close: () => Promise<void>;
@@ -58,11 +58,11 @@ export type Desk = {
 
 export type DeskOptions = {
   env?: Record<string, string>;
-  /** false: jobs stay where they are until `startWorker`. */
+  /** If false, no jobs run until `startWorker` is called. */
   worker?: boolean;
-  /** Default: a database of the run's own server. */
+  /** The database to use. Default: a new one on the test run's server. */
   database?: TestDatabase;
-  /** In place of what makes the files of reports. */
+  /** Replaces the generator of report files. */
   maker?: ReportMaker;
   resilience?: PartnersDeps['resilience'];
 };
@@ -70,7 +70,10 @@ export type DeskOptions = {
 export const isDecided = ({ status }: OrderView): boolean => status === 'completed' || status === 'failed';
 export const isWaiting = ({ waiting }: OrderView): boolean => waiting !== null;
 
-/** The issuer's keys take longer to make than the rest of the sandbox: one set for all desks of a worker. */
+/**
+ * Generating the issuer's keys is the slowest part of starting the sandbox, so all desks in a process share
+ * one set.
+ */
 const issuerHome = join(tmpdir(), `lastro-issuer-${process.pid}`);
 
 export const openDesk = async ({
@@ -91,9 +94,9 @@ export const openDesk = async ({
     LASTRO_HOME: home,
     LASTRO_PORT: '0',
     LASTRO_LOG_LEVEL: 'fatal',
-    // A partner is late only where a test makes it late, however busy the machine is.
+    // A long timeout, so that a busy machine does not cause partner timeouts.
     PARTNERS_TIMEOUT_MS: '30000',
-    // To read them takes as long as to open the rest, and few tests are about alerts.
+    // Loading the alert rules doubles the startup time, and few tests need them.
     ALERT_RULES: 'off',
     OIDC_ISSUER: sandbox.issuer,
     PARTNERS_URL: sandbox.url,
@@ -107,7 +110,7 @@ export const openDesk = async ({
   const parts = maker ? { ...all, reports: { ...all.reports, maker } } : all;
   const work = async (): Promise<() => Promise<void>> => {
     const { close } = await startWorker(parts);
-    // At the next full minute each pipeline that comes along would be run, in a process of its own.
+    // Otherwise every bundled pipeline would start in its own process at the next full minute.
     await parts.jobs.unschedule('pipelines_due', '');
     return close;
   };
@@ -212,8 +215,8 @@ export const orderOf = (key: string, change: object = {}) => ({
 const timeoutMs = 90_000;
 
 /**
- * Tries until it answers something, ever less often: to ask is work as well. The limit is for what never comes, far from
- * what a busy machine needs.
+ * Polls `look` with backoff until it returns a value. The timeout is far above what a busy machine needs, so
+ * it only catches hangs.
  */
 export const eventually = async <T>(
   what: string,

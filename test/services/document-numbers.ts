@@ -10,7 +10,7 @@ const withCheckDigits = (base: string, maxWeight: number): string => {
   return `${first}${digitOf(first)}`;
 };
 
-/** The nth made-up CPF and CNPJ. */
+/** Returns the nth synthetic CPF. `cnpjNumber` does the same for CNPJs. */
 export const cpfNumber = (n: number): string => withCheckDigits(String(810_000_000 + n), 11);
 export const cnpjNumber = (n: number, branch = 1): string =>
   withCheckDigits(`${81_000_000 + n}${String(branch).padStart(4, '0')}`, 9);

@@ -9,7 +9,10 @@ export type DynamoDbLocal = { readonly url: string; readonly stop: () => Promise
 
 const require = createRequire(import.meta.url);
 
-/** The folder with the jar: the one named, or the one that the npm package brings, in a subfolder of its version. */
+/**
+ * Returns the folder with the jar: DYNAMODB_LOCAL if set, otherwise the versioned subfolder of the npm
+ * package.
+ */
 const libFolder = (): string | undefined => {
   const hasJar = (folder: string): boolean => existsSync(join(folder, 'DynamoDBLocal.jar'));
   const named = process.env.DYNAMODB_LOCAL;
@@ -24,7 +27,10 @@ const libFolder = (): string | undefined => {
   }
 };
 
-/** Why Amazon's DynamoDB Local cannot be started here, or undefined. Its licence allows tests only, so it is no dependency. */
+/**
+ * Returns why DynamoDB Local cannot start here, or undefined. It is not a dependency because its licence
+ * allows only testing.
+ */
 export const dynamoDbLocalMissing = (): string | undefined => {
   if (spawnSync('java', ['-version']).status !== 0) return 'there is no java (17 or later)';
   return libFolder()
@@ -51,7 +57,7 @@ export const startDynamoDbLocal = async (): Promise<DynamoDbLocal> => {
   );
   const url = `http://127.0.0.1:${port}`;
   for (let turn = 0; turn < 300; turn++) {
-    // It answers 400 to a request without a signature: it is there.
+    // Any response means that it is up, including the 400 for this unsigned request.
     if (
       await fetch(url).then(
         () => true,

@@ -8,7 +8,8 @@ import { openWebhooks } from '../../src/platform/messaging/webhooks.ts';
 import { useProxy } from '../../src/platform/proxy.ts';
 import { openS3Store } from '../../src/platform/store/s3.ts';
 
-// Goes every way out of the desk once. What comes back is no one's affair: the test looks at who was asked.
+// Makes one request through each of Lastro's outbound clients. Responses are ignored; the test checks which
+// hosts were contacted.
 
 useProxy();
 const region = 'sa-east-1';

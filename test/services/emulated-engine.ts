@@ -9,14 +9,16 @@ import type { AthenaResult } from './athena.ts';
 import type { TrinoResult } from './trino.ts';
 
 export type EmulatedEngine = {
-  /** Answers a statement in the SQL that Trino and Athena share; `?` stand for the literals. */
+  /**
+   * Runs a statement in the SQL subset that Trino and Athena share. `literals` replace the `?` placeholders.
+   */
   readonly run: (
     sql: string,
     literals?: readonly string[],
   ) => Promise<{ columns: Column[]; rows: SqlValue[][] }>;
-  /** The same as Parquet, in so many files. */
+  /** Writes a statement's result as Parquet, spread over `files`. */
   readonly write: (sql: string, literals: readonly string[], files: readonly string[]) => Promise<void>;
-  /** Snapshots that it claims not to know, so many times. */
+  /** Makes the next `times` snapshot reads fail with an unknown-snapshot error. */
   readonly forget: (times: number) => void;
   readonly close: () => Promise<void>;
 };
@@ -81,7 +83,7 @@ export const openEmulatedEngine = async (
 
 const withLiterals = (sql: string, literals: readonly string[]): string => {
   const left = [...literals];
-  // Texts and names of the statement pass by whole: a question mark in them is none.
+  // Match string literals and quoted names whole, so that a `?` inside them is not a placeholder.
   const text = sql.replace(/'(?:[^']|'')*'|"(?:[^"]|"")*"|\?/g, (token) =>
     token === '?' ? (left.shift() ?? 'too few parameters') : token,
   );
@@ -89,7 +91,7 @@ const withLiterals = (sql: string, literals: readonly string[]): string => {
   return text;
 };
 
-/** The statement behind EXECUTE IMMEDIATE, and its values as literals. */
+/** Extracts the inner statement and its literal parameters from EXECUTE IMMEDIATE. */
 export const parseExecute = (statement: string): { sql: string; literals: string[] } => {
   const literal = `'(?:[^']|'')*'`;
   const found = new RegExp(`^EXECUTE IMMEDIATE (${literal}) USING (${literal}(?:, ${literal})*)$`).exec(

@@ -13,7 +13,7 @@ import {
 import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import type { TestLake } from './lake.ts';
 
-/** SQL that all engines take, each with the one right answer, over the table that `fillSuiteTable` makes. */
+/** Portable queries with a single correct result, over the table that `fillSuiteTable` creates. */
 export const suiteQueries = {
   groups: 'SELECT area_id, count(*) AS n, sum(valor) AS v FROM desk.suite GROUP BY area_id ORDER BY area_id',
   one: 'SELECT ordem_id, area_id, dia, criada, valor FROM desk.suite WHERE ordem_id = 7',
@@ -26,7 +26,7 @@ export const suiteQueries = {
     'SELECT ordem_id FROM desk.suite WHERE area_id = ? AND ordem_id < CAST(? AS BIGINT) ORDER BY ordem_id',
 };
 
-/** A value that would choose every row if it became a part of the query. */
+/** An SQL injection value that would select every row if it were interpolated into the query. */
 export const hostileValue = "A1' OR '1' = '1";
 
 export const fillSuiteTable = async (lake: TestLake): Promise<void> => {
@@ -47,7 +47,7 @@ export const fillSuiteTable = async (lake: TestLake): Promise<void> => {
   );
 };
 
-/** What every engine must do. `endless` is a query that does not end by itself in the time of a test. */
+/** Contract tests for every `LakeEngine`. `endless` is a query that runs longer than any test. */
 export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endless: string): void => {
   describe(`the port on ${name}`, () => {
     let engine: LakeEngine;

@@ -3,8 +3,8 @@ import pg from 'pg';
 export type ExplainedPool = { pool: pg.Pool; plans: () => string[]; close: () => Promise<void> };
 
 /**
- * A pool whose sessions tell the plan of every statement that they run (`auto_explain`): what is looked at is
- * the product's own statement, with the values that it was run with, and not a copy of it.
+ * Opens a pool that captures every statement's plan with `auto_explain`, so that tests inspect the product's
+ * real statements and parameters.
  */
 export const explainedPool = (url: string, settings: readonly string[] = []): ExplainedPool => {
   const plans: string[] = [];

@@ -3,7 +3,9 @@ import type { AddressInfo } from 'node:net';
 
 export type GlueStandIn = {
   readonly endpoint: string;
-  /** What a call is answered with in place of its work: `'lost'` does the work and breaks the connection. */
+  /**
+   * Chooses a fault for a call: `reset` drops the connection before the operation, and `lost` drops it after.
+   */
   fault: (operation: string, count: number) => 'lost' | 'reset' | undefined;
   readonly close: () => Promise<void>;
 };

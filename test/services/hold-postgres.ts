@@ -1,7 +1,7 @@
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 
-// A process that holds on to the embedded PostgreSQL of the home in its first argument until SIGTERM.
-// Prints one JSON line when it has it, or the error and exit code 1.
+// Keeps the embedded PostgreSQL of the home in the first argument running until SIGTERM. Prints one JSON line
+// when it is ready, or prints the error and exits with 1.
 const home = process.argv[2] ?? '';
 try {
   const server = await startEmbeddedPostgres({ home, durable: false });

@@ -16,10 +16,9 @@ import { startService } from './service-process.ts';
 import { transactionsOver } from './visibility.ts';
 
 /**
- * An installation as the README has it: APIs and workers on one database and one object store, each with a home of its
- * own, and the same secrets as settings. The first API is in this process, the others and the workers are processes. Half
- * of the orders need a review, which comes in at another API. Then everything that one process signed must hold at every
- * other.
+ * Tests a multi-process installation: APIs and workers share a database, an object store and secrets, but
+ * each has its own home. The first API runs in this process. Half of the orders need a review, submitted
+ * through another API. Everything that one process signed must verify in every other.
  */
 export const workOnHomes = async ({
   apis: apiCount,

@@ -13,7 +13,7 @@ const run = promisify(execFile);
 
 export type KafkaBroker = {
   readonly address: string;
-  /** Ends the broker; `start` brings it back with what it held. */
+  /** Stops the broker. `start` restarts it with its data. */
   readonly stop: () => Promise<void>;
   readonly start: () => Promise<void>;
   readonly close: () => Promise<void>;
@@ -26,13 +26,13 @@ const install = (): Promise<string> =>
   });
 
 export type KafkaOptions = {
-  /** Beside the plain one. */
+  /** Listeners in addition to the PLAINTEXT one. */
   readonly listeners?: readonly { name: string; protocol: string; port: number }[];
   readonly properties?: readonly string[];
   readonly formatArgs?: readonly string[];
 };
 
-/** A real broker in KRaft mode, alone in its cluster. Needs Java 17 and Maven, which fetches it at the first use. */
+/** Starts a real single-node broker in KRaft mode. Needs Java 17, and Maven to download it on first use. */
 export const startKafka = async ({
   listeners = [],
   properties: extra = [],

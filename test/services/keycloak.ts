@@ -19,7 +19,7 @@ const download = async (): Promise<string> => {
   return join(folder, `keycloak-quarkus-dist-${version}.tar.gz`);
 };
 
-/** A real Keycloak in development mode. Needs Java and Maven, which fetches it at the first use. */
+/** Starts a real Keycloak in development mode. Needs Java, and Maven to download it on first use. */
 export const startKeycloak = async () => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-keycloak-'));
   await run('tar', ['xzf', await download(), '-C', home, '--strip-components=1']);

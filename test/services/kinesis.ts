@@ -21,8 +21,8 @@ export type KinesisStandIn = {
 };
 
 /**
- * Kinesalite, which keeps shards, sequence numbers and their ends as Kinesis does. The client finds it by
- * `AWS_ENDPOINT_URL_KINESIS`.
+ * Starts kinesalite, which emulates Kinesis shards, sequence numbers and shard closing. Clients find it
+ * through `AWS_ENDPOINT_URL_KINESIS`.
  */
 export const startKinesis = async (): Promise<KinesisStandIn> => {
   const failures = new Map<string, string[]>();

@@ -2,7 +2,7 @@ import { seaweedKeys, startSeaweed } from './seaweed.ts';
 import { startTrinoServer, type TrinoServer } from './trino-server.ts';
 
 export type LakeCluster = Pick<TrinoServer, 'killWorker' | 'ask' | 'stop'> & {
-  /** The settings with which Lastro keeps its lake on this S3 server and has this Trino write it. */
+  /** Settings that make Lastro store its lake on this S3 server and transform with this Trino. */
   readonly env: Record<string, string>;
 };
 

@@ -19,7 +19,7 @@ export type LakeFixture = {
   readonly database: TestDatabase;
   readonly session: DuckSession;
   readonly folder: string;
-  /** The same lake through a store or catalog that fails on purpose. */
+  /** Returns the same lake with another store or catalog, for fault injection. */
   readonly with: (parts: { store?: Store; catalog?: Catalog }) => Lake;
   readonly write: (
     name: string,

@@ -9,13 +9,13 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 export type LastroProcess = {
   /** npm's own process id, which is also its group's. */
   readonly pid: number;
-  /** The line of addresses, or undefined where it ended before it was ready. */
+  /** The addresses that it printed, or undefined if it exited before it was ready. */
   readonly addresses: Addresses | undefined;
   /** What it wrote to standard error so far. */
   readonly stderr: () => string;
-  /** The exit code; null where a signal ended it. */
+  /** Resolves to the exit code, or null if a signal ended the process. */
   readonly ended: Promise<number | null>;
-  /** Its process id may be another program's by then. */
+  /** Whether the process has exited. Check before signalling, because its pid may have been reused. */
   readonly hasEnded: () => boolean;
   readonly kill: (signal: NodeJS.Signals, whom?: 'npm' | 'group') => Promise<number | null>;
 };
@@ -56,7 +56,7 @@ export const npmStart = async (
   };
 };
 
-/** The command lines of live processes that name a folder: PostgreSQL and the sandbox do. */
+/** Returns the command lines of running processes that mention a folder, as PostgreSQL and the sandbox do. */
 export const processesNaming = async (folder: string): Promise<string[]> => {
   const commands: string[] = [];
   for (const pid of await readdir('/proc')) {

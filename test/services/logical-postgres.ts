@@ -21,7 +21,7 @@ const query = async (url: string, sql: string): Promise<pg.QueryResult> => {
   }
 };
 
-/** A PostgreSQL of the test's own with `wal_level = logical` and these settings. */
+/** Starts a dedicated PostgreSQL with `wal_level = logical` and these settings. */
 export const startLogicalPostgres = async (
   settings: Record<string, string> = {},
 ): Promise<LogicalPostgres> => {

@@ -70,7 +70,7 @@ export const openMandatesDesk = async (
   return { ...desk, upload, mandates, apply, own, orderFor };
 };
 
-/** The combinations of a party by name, sorted. */
+/** Returns a party's signer combinations as sorted names. */
 export const combinationsOf = ({ parties }: Pick<OrderView, 'parties'>, index = 0): string[] => {
   const { people = [], decision } = parties[index] ?? {};
   const nameOf = (id: string) => people.find((person) => person.id === id)?.name;

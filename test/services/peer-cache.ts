@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { processExists } from '../../src/platform/cli/temp-dir.ts';
 import { codeOf } from '../../src/shared/errors.ts';
 
-// Not under `tmpdir()`: each test run has its own, and removes it.
+// Not under `tmpdir()`, because each test run has its own temporary folder and removes it.
 const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'lastro-peers');
 
 /** The folder of a third-party program. `install` fills it on first use, in one test worker while the others wait. */

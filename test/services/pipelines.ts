@@ -15,7 +15,7 @@ import type { PipelineDeps } from '../../src/pipelines/types.ts';
 import { allRows, openDuckDb, type RowObject } from '../../src/platform/duckdb/session.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 
-/** An API of a test: what it says to a request. Throws what a transport throws. */
+/** A stub API that maps a request to a response. It may throw to simulate a transport error. */
 export type TestApi = (
   request: Pick<HttpRequest, 'method' | 'url' | 'headers' | 'body'>,
 ) => HttpResponse | Promise<HttpResponse>;
@@ -33,19 +33,21 @@ export type PipelineFixture = {
   readonly deps: PipelineDeps;
   readonly lake: Lake;
   readonly folder: string;
-  /** The test's clock: it stands until it is moved. */
+  /** Sets the test's clock, which does not advance by itself. */
   readonly setClock: (text: string) => void;
   readonly run: (
     pipeline: Pipeline,
     options?: Partial<RunOptions>,
     deps?: Partial<PipelineDeps>,
   ) => Promise<PipelineRun>;
-  /** Rows of a table in their order, values as JSON; empty where there is no table. */
+  /** Returns a table's sorted rows with JSON values, or no rows if the table does not exist. */
   readonly rows: (table: string, columns?: string) => Promise<RowObject[]>;
   readonly close: () => Promise<void>;
 };
 
-/** A lake in a temporary folder and what pipelines need, with a stand-in in place of the network. */
+/**
+ * Creates a lake in a temporary folder and the pipeline dependencies, with a stub API instead of the network.
+ */
 export const pipelineFixture = async (
   pool: Pool,
   {

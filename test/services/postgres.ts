@@ -12,14 +12,14 @@ export type TestDatabase = { pool: pg.Pool; url: string; drop: () => Promise<voi
 
 const template = 'lastro_template';
 
-/** Serialises the making of the template among the run's workers. */
+/** The advisory lock key that serialises template creation among test workers. */
 const templateKey = 5_278_000_003;
 
 let server: Promise<string> | undefined;
 
 /**
- * The run's PostgreSQL, started where this is the run's first use, with the template made. The process keeps
- * its hold on the server until it ends; the run's teardown stops it.
+ * Returns the URL of the test run's PostgreSQL, starting it and creating the template on first use. The
+ * process keeps a reference to the server until it exits, and the run's teardown stops the server.
  */
 const serverUrl = (): Promise<string> => {
   server ??= startEmbeddedPostgres({ home: inject('postgresHome'), durable: false }).then(async ({ url }) => {
@@ -58,25 +58,26 @@ const makeTemplate = (url: string): Promise<void> =>
     const pool = openPool({ url: withDatabase(url, template), max: 1 });
     try {
       await migrate(pool, JSON.parse(inject('postgresMigrations')) as Migration[]);
-      // So that each desk finds its queues there.
+      // Create the job queues in the template, so that each desk need not.
       const { allQueues } = await import('../../src/entry/queues.ts');
       const url = addressOf(pool);
       await (await openJobs({ url, queues: allQueues, works: false, log: silentLog() })).close();
     } finally {
       await pool.end();
     }
-    // Marked last: a template whose making failed is made again. Copying needs it free of sessions.
+    // Mark it as a template last, so that a failed creation is retried. Copying requires that it has no
+    // sessions.
     await client.query(`ALTER DATABASE ${template} WITH ALLOW_CONNECTIONS false IS_TEMPLATE true`);
   });
 
 /**
- * A fresh, migrated database of the test's own on the run's PostgreSQL, copied from a template (about 50 ms).
- * Call `drop` when done (`afterAll`); it ends the pool, and sessions that others opened on `url`.
+ * Creates a migrated database on the test run's PostgreSQL, from a template (about 50 ms). Call `drop` in
+ * `afterAll`; it closes the pool and any other sessions on `url`.
  */
 export const testDatabase = async (options: { max?: number } = {}): Promise<TestDatabase> => {
   const root = await serverUrl();
   const name = `test_${randomBytes(6).toString('hex')}`;
-  // Copying its files takes half of what writing them to the log takes, which nobody reads here.
+  // `file_copy` takes half the time of the default strategy, which writes the files to the WAL.
   await onServer(root, (client) =>
     client.query(`CREATE DATABASE ${name} TEMPLATE ${template} STRATEGY file_copy`),
   );
@@ -100,6 +101,6 @@ export const resetWork = async (pool: pg.Pool): Promise<void> => {
   );
   const deletes = rows.map(({ name }) => `DELETE FROM ${name};`).join(' ');
   const journal = 'UPDATE recovery_state SET journal_url = NULL, behind_since = NULL;';
-  // Without triggers: the trail refuses it.
+  // Disable triggers, because the audit trail's trigger rejects deletes.
   await pool.query(`BEGIN; SET LOCAL session_replication_role = replica; ${deletes} ${journal} COMMIT`);
 };

@@ -73,8 +73,8 @@ export const randomOrder = (random: Random) => {
 };
 
 /**
- * Who may sign an order, party by party, as sorted lists of names. It asks the engine again and uses nothing of the
- * presentation. `chosen` are the CPFs that the order names as its signers.
+ * Returns each party's signer combinations as sorted names, from the engine directly and independently of the
+ * presentation code. `chosen` lists the CPFs that the order names as signers.
  */
 export const expectedCombinations = (
   { verdict, parties }: OrderView,

@@ -1,6 +1,6 @@
 import type { EvaluationContext, Series } from '../../src/alerts/promql/values.ts';
 
-/** A series as the tests of promtool write it: `name{label="value"}`, and `0+10x20 _x4 3`. */
+/** An input series in promtool's test format: `name{label="value"}`, with values such as `0+10x20 _x4 3`. */
 export type InputSeries = { readonly series: string; readonly values: string };
 
 const labelsOf = (series: string): Record<string, string> => ({
@@ -10,7 +10,7 @@ const labelsOf = (series: string): Record<string, string> => ({
   ),
 });
 
-/** `a+bxn` stands for n+1 values, `axn` too, `_xn` for n gaps. */
+/** Expands promtool's value notation: `a+bxn` and `axn` give n+1 values, and `_xn` gives n gaps. */
 const valuesOf = (text: string): (number | undefined)[] =>
   text.split(/\s+/).flatMap((part) => {
     const [, start = '', step = '0', count] = /^(_|[-\d.e]+?)([+-][\d.]+)?(?:x(\d+))?$/.exec(part) ?? [];
@@ -32,6 +32,6 @@ export const promtoolContext = (
     }),
   );
   const byName = Map.groupBy(all, ({ labels }) => labels['__name__'] ?? '');
-  // Prometheus 2 takes a point that is exactly as old as the range.
+  // Prometheus 2 includes a sample that lies exactly at the start of the range.
   return (ms) => ({ ms, series: (name) => byName.get(name) ?? [], closed: true });
 };

@@ -7,7 +7,7 @@ import { pythonPrograms } from './python.ts';
 const run = promisify(execFile);
 const version = '0.12.0';
 
-/** Runs one command of `test/peers/pyiceberg_peer.py` and gives its JSON. */
+/** Runs one command of `test/peers/pyiceberg_peer.py` and returns its JSON output. */
 export type PyIceberg = (command: string, table: string, argument?: string) => Promise<unknown>;
 
 /** PyIceberg in a virtual environment of its own, installed at the first use (Python 3 with venv, and its package index). */

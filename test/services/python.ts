@@ -6,8 +6,8 @@ import { installedPeer } from './peer-cache.ts';
 const run = promisify(execFile);
 
 /**
- * The folder of programs of a virtual environment with a package and its extras, installed at the first use. Needs
- * Python 3 with venv, and its package index.
+ * Returns the `bin` folder of a virtual environment with a package and its extras, installing it on first
+ * use. Needs Python 3 with venv and access to a package index.
  */
 export const pythonPrograms = async (name: string, version: string, extras = ''): Promise<string> => {
   const installed = await installedPeer(`${name}-${version}`, async (folder) => {

@@ -6,7 +6,10 @@ import type { Check } from '../../src/pipelines/definition/declaration.ts';
 import { type QualityReport, type Query, runChecks } from '../../src/pipelines/quality/run-checks.ts';
 import type { TestLake } from './lake.ts';
 
-/** Quotes with one row wrong in each way, and the currencies that they refer to. */
+/**
+ * Creates a table of exchange rates with a failing row for each kind of check, and the currencies that it
+ * references.
+ */
 export const fillQualityTables = async (lake: TestLake): Promise<void> => {
   await lake.create('silver.cotacoes', {
     columns: [
@@ -54,7 +57,7 @@ const checks: Check[] = [
   { kind: 'row_count', min: 1, name: 'linhas', onFail: 'stop' },
 ];
 
-/** What every engine must find. */
+/** Contract tests for data quality checks, which every engine must pass. */
 export const qualitySuite = (
   name: string,
   open: () => Promise<{ query: Query; close: () => Promise<void> }>,

@@ -2,7 +2,7 @@ import type { ReportColumnDescription, ReportParameters } from '../../src/report
 import { reportKinds } from '../../src/reports/reports.ts';
 import type { SourceRow } from './report-oracle.ts';
 
-/** The value that most rows have. */
+/** Returns the most frequent value. */
 export const busiest = (values: (string | null | undefined)[]): string => {
   const counts = new Map<string, number>();
   for (const value of values) if (value) counts.set(value, (counts.get(value) ?? 0) + 1);
@@ -19,7 +19,10 @@ export type ReportCase = {
 const takesPart = (row: SourceRow, client: string): boolean =>
   row.cliente_participante_id?.includes(client) ?? false;
 
-/** A request of every kind, about what is most hostile in the source, and the rows that it is about. */
+/**
+ * Returns a request of every report kind, targeting the most hostile source values, with a filter for its
+ * expected rows.
+ */
 export const reportCases = (rows: readonly SourceRow[]): ReportCase[] => {
   const contract = busiest(rows.map((row) => row.contrato_id));
   const requester = "=cmd|' /C calc'!A0";
@@ -64,11 +67,11 @@ export const reportCases = (rows: readonly SourceRow[]): ReportCase[] => {
 const sorted = (found: readonly object[]): string[] =>
   found.map((row) => JSON.stringify(Object.entries(row).sort(([a], [b]) => (a < b ? -1 : 1)))).sort();
 
-/** Columns of a kind's file. */
+/** Returns the columns of a report kind. */
 export const columnsOf = (kind: string): readonly ReportColumnDescription[] =>
   reportKinds.find(({ name }) => name === kind)?.columns ?? [];
 
-/** The first rows that only one side has, so that a failure can be read. */
+/** Returns the first missing and unexpected rows, to keep failure messages readable. */
 export const difference = (
   found: readonly object[],
   expected: readonly object[],

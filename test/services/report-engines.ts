@@ -33,10 +33,12 @@ export type ReportEngineFixture = {
   readonly played: EmulatedEngine;
   readonly trino: TrinoStandIn;
   readonly athena: AthenaStandIn;
-  /** Clients of the two; Athena's unloads answers of more rows than this. */
+  /**
+   * Open engines for the two stand-ins. Athena uses UNLOAD for results with more than `maxPagedRows` rows.
+   */
   readonly openTrino: () => LakeEngine;
   readonly openAthena: (maxPagedRows?: number) => LakeEngine;
-  /** Spoils the next UNLOAD: an object less than the manifest says, or a row less than was counted. */
+  /** Corrupts the next UNLOAD, by omitting a file that the manifest lists or by dropping rows. */
   readonly spoilUnload: (how: 'file' | 'row') => void;
   readonly rows: () => Promise<SourceRow[]>;
   readonly close: () => Promise<void>;
@@ -49,10 +51,10 @@ export const emulatedEngines: readonly [name: string, open: (fixture: ReportEngi
     ['Athena, played: by UNLOAD', ({ openAthena }) => openAthena(0)],
   ];
 
-/** Where an engine may put objects while it works on a report. */
+/** The key prefix for an engine's temporary objects during a report. */
 export const scratch = 'reports/rpt_01ARZ3NDEKTSV4RRFFQ69G5FAV/1.meanwhile/';
 
-/** What the suite of reports needs, with an engine. */
+/** Returns the report suite's fixture for an engine. */
 export const onEngine = async (
   fixture: ReportEngineFixture,
   open: (fixture: ReportEngineFixture) => LakeEngine,
@@ -62,7 +64,7 @@ export const onEngine = async (
   return { deps: { ...deps, engine }, rows: await fixture.rows(), folder, scratch, close: engine.close };
 };
 
-/** Archived orders in a lake on S3, and Trino and Athena played over it. */
+/** Creates archived orders in a lake on S3, with emulated Trino and Athena over it. */
 export const openReportEngineFixture = async (): Promise<ReportEngineFixture> => {
   const database = await testDatabase();
   const folder = await mkdtemp(join(tmpdir(), 'lastro-report-engines-'));
@@ -104,7 +106,7 @@ export const openReportEngineFixture = async (): Promise<ReportEngineFixture> =>
       if (there.length > 0) return { failure: 'HIVE_PATH_ALREADY_EXISTS: the target is not empty' };
       return unload(found[1] ?? '', parameters, to, outputLocation);
     }
-    // Athena keeps the answer of every SELECT as an object.
+    // Athena stores the result of every SELECT as an object.
     if (outputLocation !== '')
       await store.put(`${outputLocation.slice(store.url.length + 1)}${writes++}.csv`, 'an answer');
     return { ...(await emulateAthena(played, sql, parameters)), pageSize: 40 };

@@ -11,13 +11,13 @@ import { comparable, type ExpectedRow } from './report-oracle.ts';
 
 type Columns = readonly Pick<ReportColumnDescription, 'name' | 'type'>[];
 
-/** JSON text in the form of the oracle's documents; the empty text for none. */
+/** Converts JSON text to the oracle's canonical form. An empty string stays empty. */
 export const comparableDocument = (text: string): string => (text === '' ? '' : document(text));
 
 const document = (text: string): string =>
   comparable(parseJson(text, undefined, (digits) => new LosslessNumber(digits)));
 
-/** Reads a file back with a library that has nothing to do with the one that wrote it. */
+/** Reads a report file with a library independent of the one that wrote it. */
 export const readReport = async (
   path: string,
   format: string,
@@ -68,12 +68,12 @@ const read = (
   value: (name: string, type: ReportColumnDescription['type']) => string | null,
 ): ExpectedRow => Object.fromEntries(columns.map(({ name, type }) => [name, value(name, type)]));
 
-// In CSV, null and the empty text differ by quotes only, which this reader does not tell.
+// In CSV only quotes distinguish null from the empty string, and this reader does not expose them.
 const csvValue = (text: string, type: string): string | null => {
   if (text === '') return null;
   if (type === 'timestamp') return String(Date.parse(text));
   if (type === 'json') return document(text);
-  // The apostrophe is there for spreadsheets, and there only where it must be.
+  // A leading apostrophe neutralises spreadsheet formulas, so strip it only before a formula character.
   return type === 'text' && /^'[=+\-@\t\r\n]/.test(text) ? text.slice(1) : mustBeHarmless(text, type);
 };
 
@@ -108,13 +108,16 @@ const xlsxValue = (value: unknown, type: string): string | null => {
   return type === 'json' ? document(text) : text;
 };
 
-/** A cell's date is Brasília's clock; the reader takes it for UTC. Brasília has had no summer time since 2019. */
+/**
+ * Converts a cell's Brasília time, which the reader treats as UTC, to epoch milliseconds. Brasília has had no
+ * daylight saving time since 2019.
+ */
 const brasilia = (value: unknown): number => {
   if (!(value instanceof Date)) throw new Error(`expected a date, found ${String(value)}`);
   return value.getTime() + 3 * 3_600_000;
 };
 
-/** The text of a PDF in the order in which it was drawn, without white space; null where poppler is not installed. */
+/** Returns a PDF's text in drawing order without whitespace, or null if poppler is not installed. */
 export const pdfText = async (path: string): Promise<string | null> => {
   try {
     const { stdout } = await promisify(execFile)('pdftotext', ['-raw', path, '-'], { maxBuffer: 1e9 });

@@ -7,14 +7,17 @@ import type { SourceRow } from './report-oracle.ts';
 
 export type ReportLake = LakeFixture & { readonly deps: ProduceDeps; readonly orders: SourceRow[] };
 
-/** How the oracle wants instants: in milliseconds. */
+/** A select list that converts timestamps to epoch milliseconds, as the oracle expects. */
 export const instantsAsNumbers =
   '* REPLACE (epoch_ms(data_criacao)::DOUBLE AS data_criacao, epoch_ms(arquivado_em)::DOUBLE AS arquivado_em)';
 
-/** A third of them with hostile values; in four files, so that a report reads more than one. */
+/**
+ * Options for the test orders. A third have hostile values, and they span four files so that a report reads
+ * several.
+ */
 export const reportOrders = { count: 90, months: 2, areas: 2, hostileEvery: 3 };
 
-/** A lake of archived orders, and what reports on them are made with. */
+/** Opens a lake of archived orders, with the dependencies for producing reports. */
 export const openReportLake = async (): Promise<ReportLake> => {
   const fixture = await openLakeFixture();
   const { lake, session } = fixture;

@@ -20,12 +20,15 @@ export type SourceRow = {
   readonly arquivado_em: number | null;
 };
 
-/** JSON columns are canonical text of `comparable`; instants milliseconds; integers digits; lists JSON text. */
+/**
+ * A normalised report row: JSON as `comparable` text, timestamps as milliseconds, integers as digits and
+ * lists as JSON text.
+ */
 export type ExpectedRow = { readonly [column: string]: string | null };
 
 type Filter = (row: SourceRow) => boolean;
 
-/** What must not be changed in a document, as one text: numbers with their digits, members sorted. */
+/** Returns a document's canonical text for comparison, with exact digits and sorted keys. */
 export const comparable = (value: unknown): string => {
   if (isLosslessNumber(value)) return `#${value.value}`;
   if (Array.isArray(value)) return `[${value.map(comparable).join(',')}]`;
@@ -159,7 +162,7 @@ const maskedRow = (row: SourceRow): SourceRow => {
   };
 };
 
-/** A document masked, as JSON text again. */
+/** Masks a JSON document and serialises it again. */
 const comparableText = (text: string): string => writeLossless(masked(document(text)));
 
 const writeLossless = (value: unknown): string => {
@@ -172,7 +175,7 @@ const writeLossless = (value: unknown): string => {
   return JSON.stringify(value);
 };
 
-/** The rows of a report, worked out row by row in TypeScript: nothing of it is shared with the reports' SQL. */
+/** Computes a report's expected rows in TypeScript, independently of the reports' SQL. */
 export const expectedRows = (
   kind: string,
   rows: readonly SourceRow[],

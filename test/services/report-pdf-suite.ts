@@ -10,7 +10,7 @@ import { comparableDocument, pdfText } from './report-files.ts';
 import { type ExpectedRow, expectedRows, type SourceRow } from './report-oracle.ts';
 import type { ReportSuiteFixture } from './report-suite.ts';
 
-/** What a participant is called in the order's own metadata: it stands in place of the id. */
+/** Looks up a participant's name in the order's metadata. The PDF shows it instead of the id. */
 type NameOf = (order: string | null | undefined, at: number) => string | undefined;
 
 const namesOf = (rows: readonly SourceRow[]): NameOf => {
@@ -29,7 +29,7 @@ const brasilia = new Intl.DateTimeFormat('pt-BR', {
 
 const money = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 
-/** What the columns of a row look like on paper, without white space. The document stays apart. */
+/** Returns a row's expected text in the PDF, without whitespace and without its JSON column. */
 const onPaper = (row: ExpectedRow, columns: readonly ReportColumnDescription[], nameOf: NameOf): string =>
   columns
     .filter(({ type }) => type !== 'json')
@@ -46,19 +46,25 @@ const onPaper = (row: ExpectedRow, columns: readonly ReportColumnDescription[], 
     .join('')
     .replaceAll(/[\s\p{Cc}]/gu, '');
 
-/** A drawn row as text again: what has no glyph, or cannot be seen, stands on paper as its code point. */
+/**
+ * Restores a row's text from the PDF, which prints invisible characters and those without a glyph as code
+ * points.
+ */
 const asText = (drawn: string): string =>
   drawn
-    // pdftotext's own marks around what it takes for right-to-left; ours would stand as a code point.
+    // Remove the direction marks that pdftotext adds. Marks from the data would appear as code points.
     .replaceAll(/[\u202b\u202c]/g, '')
     .replaceAll(/‹U\+([0-9A-F]{4,6})›/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 16)))
     .replaceAll(/[\s\p{Cc}]/gu, '');
 
-/** Readers turn right-to-left text their own way: of such a row the characters count, not their order. */
+/**
+ * Detects right-to-left text. PDF readers reorder it, so such rows are compared regardless of character
+ * order.
+ */
 const isTurned = (text: string): boolean => /\p{Script=Hebrew}/u.test(text);
 const characters = (text: string): string => [...text].sort().join('');
 
-/** By instant, then by id, then by the place within an order. */
+/** Sorts rows by creation time, then order id, then position within the order. */
 const inOrder = (rows: readonly ExpectedRow[]): ExpectedRow[] => {
   const place = (row: ExpectedRow): number[] =>
     ['data_criacao', 'posicao', 'evento_n'].map((name) => Number(row[name] ?? 0));
@@ -69,7 +75,7 @@ const inOrder = (rows: readonly ExpectedRow[]): ExpectedRow[] => {
   });
 };
 
-/** PDFs of some kinds, read back by poppler and held against the oracle. */
+/** Tests that read PDF reports back with poppler and compare them with the oracle. */
 export const reportPdfSuite = (
   open: () => Pick<ReportSuiteFixture, 'deps' | 'rows' | 'folder'>,
   kinds: readonly string[] = reportCases([]).map(({ kind }) => kind),
@@ -79,7 +85,7 @@ export const reportPdfSuite = (
       const { deps, rows, folder } = open();
       const { parameters, ...choice } =
         reportCases(rows).find((one) => one.kind === kind) ?? expect.unreachable();
-      // The status column of a PDF stands for these two.
+      // A PDF's status column replaces these two columns.
       const columns = columnsOf(kind).filter(
         ({ name }) => !['situacao_assinatura', 'resultado'].includes(name),
       );
@@ -119,7 +125,7 @@ export const reportPdfSuite = (
         if (isTurned(wanted) || isTurned(document))
           expect(characters(drawn)).toBe(characters(wanted + document.replaceAll('#', '')));
         else {
-          // A kind's document is its last column.
+          // The JSON document is always the last column.
           expect(drawn.slice(0, wanted.length)).toBe(wanted);
           expect(comparableDocument(drawn.slice(wanted.length))).toBe(document);
         }

@@ -7,7 +7,7 @@ import { columnsOf, difference, reportCases } from './report-cases.ts';
 import { readReport } from './report-files.ts';
 import { expectedRows, type SourceRow } from './report-oracle.ts';
 
-/** What the suite is run with: reports' parts with the engine in them, and the rows of the archive. */
+/** The report suite's fixture: the report dependencies, including the engine, and the archive's rows. */
 export type ReportSuiteFixture = {
   readonly deps: ProduceDeps;
   readonly rows: readonly SourceRow[];
@@ -16,14 +16,16 @@ export type ReportSuiteFixture = {
   readonly close?: () => Promise<void>;
 };
 
-/** Which reports are made: in each of the formats, each of the kinds (default: all), without masks, with them, or both. */
+/** Selects the reports to test: formats, kinds (default: all) and masking modes (default: both). */
 export type ReportChoice = {
   readonly formats: readonly ReportFormat[];
   readonly kinds?: readonly string[];
   readonly unmasked?: readonly boolean[];
 };
 
-/** These two have every type of column between them: what a format or a protocol does to values shows. */
+/**
+ * Two kinds that together have every column type, enough to reveal how a format or protocol changes values.
+ */
 export const everyType = { kinds: ['area-orders', 'participant-events'], unmasked: [true] } as const;
 
 const everyKindAndFormat: readonly ReportChoice[] = [
@@ -31,7 +33,7 @@ const everyKindAndFormat: readonly ReportChoice[] = [
   { formats: ['csv', 'json', 'parquet', 'xlsx'], ...everyType },
 ];
 
-/** Reports that are equal to the independent oracle on hostile values. */
+/** Tests that reports over hostile values match the independent oracle. */
 export const reportSuite = (
   name: string,
   open: () => Promise<ReportSuiteFixture>,

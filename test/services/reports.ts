@@ -7,8 +7,8 @@ import type { ProduceInput, ProduceOptions, ReportMaker } from '../../src/report
 export type GeneratedReport = { readonly orderId: string | undefined; readonly at: number };
 
 /**
- * Makes small files without a lake: ten rows that name what was asked for. `before` is called with each, and may
- * wait or fail.
+ * Returns a stub report generator that writes ten rows without a lake. `before` runs for each report, and may
+ * block or throw.
  */
 export const smallReports = (
   before: (input: ProduceInput, options: ProduceOptions) => Promise<void> | void = () => {},
@@ -38,14 +38,14 @@ export const smallReports = (
   };
 };
 
-/** What such a file holds: it follows from the request and the rights alone. */
+/** Returns a stub report's content, which depends only on the request and the viewer's rights. */
 export const textOf = ({ request, viewer }: Pick<ProduceInput, 'request' | 'viewer'>): string =>
   Array.from(
     { length: 10 },
     (_, row) => `${row},${request.parameters.orderId ?? request.parameters.areaId},${viewer.unmasked}\n`,
   ).join('');
 
-/** A pause that ends with the signal. */
+/** Sleeps for `ms`, or until the report's signal aborts. */
 export const pause = (ms: number, { signal }: ProduceOptions): Promise<void> =>
   sleep(ms, undefined, { signal });
 

@@ -19,9 +19,9 @@ const prefix = 'lastro-test-';
 const homeIn = (folder: string): string => join(folder, 'postgres-home');
 
 /**
- * Gives the run a folder for all its temporary files, and in it a home for one PostgreSQL without fsync. That is started
- * by the first test that asks for a database (`testDatabase`), so that runs without any pay nothing, and stopped and
- * removed with the folder here at the end.
+ * Global setup: creates the run's temporary folder, with a home for one PostgreSQL without fsync. The first
+ * call to `testDatabase` starts the server, so runs without a database pay nothing. The teardown stops it and
+ * removes the folder.
  */
 export default async (project: TestProject): Promise<() => Promise<void>> => {
   const parent = await parentFolder();
@@ -29,7 +29,7 @@ export default async (project: TestProject): Promise<() => Promise<void>> => {
   const folder = await mkdtemp(join(parent, `${prefix}${process.pid}-`));
   const home = homeIn(folder);
   await mkdir(home);
-  // PostgreSQL does not run as root.
+  // Under root, PostgreSQL runs as another user, who must be able to reach its home.
   if (process.getuid?.() === 0) for (const path of [folder, home]) await chmod(path, 0o711);
   process.env['TMPDIR'] = folder;
   project.provide('postgresHome', home);
@@ -40,7 +40,7 @@ export default async (project: TestProject): Promise<() => Promise<void>> => {
 const memory = '/dev/shm';
 const roomy = 8 * 1024 ** 3;
 
-/** Stores wait for the disk after each file, and tests with them. Not in memory, where there is room. */
+/** Prefers /dev/shm if it has enough room, because stores fsync every file, which slows tests on disk. */
 const parentFolder = async (): Promise<string> => {
   const free = await statfs(memory).then(
     ({ bavail, bsize }) => bavail * bsize,
@@ -49,7 +49,10 @@ const parentFolder = async (): Promise<string> => {
   return Math.min(free, freemem()) > roomy ? memory : tmpdir();
 };
 
-/** The server may still count a worker that has just ended as a user, and then goes on: so it is asked again. */
+/**
+ * Stops the server and removes the folder. It retries because the server stays up while a just-exited worker
+ * still counts as a user.
+ */
 const stopAndRemove = async (folder: string): Promise<void> => {
   const home = homeIn(folder);
   for (let tries = 0; tries < 100 && (await findEmbeddedPostgres(home)); tries++) {
@@ -58,7 +61,7 @@ const stopAndRemove = async (folder: string): Promise<void> => {
   await rm(folder, { recursive: true, force: true });
 };
 
-/** A run that was killed leaves its folder, and its server with it. */
+/** Removes the folders and servers left by killed test runs. */
 const sweepKilledRuns = async (parent: string): Promise<void> => {
   for (const name of await readdir(parent)) {
     const pid = new RegExp(`^${prefix}(\\d+)-`).exec(name)?.[1];

@@ -1,6 +1,3 @@
-/**
- * How many random inputs a property is tried with: a few in the everyday suite, and many more where an `x.crash.test.ts`
- * runs the same tests again.
- */
+/** Returns the number of property test runs: `everyday` normally, and 20 times as many in the crash suite. */
 export const runs = (everyday: number): number =>
   process.env['LASTRO_TEST_SUITE'] === 'crash' ? everyday * 20 : everyday;

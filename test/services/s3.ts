@@ -11,7 +11,7 @@ export type S3StandIn = {
   readonly close: () => Promise<void>;
 };
 
-/** fauxqs: a wider imitation of S3. It ignores If-None-Match and checks no signature. */
+/** Starts fauxqs, which emulates more of S3 but ignores If-None-Match and checks no signatures. */
 export const startFauxqsS3 = async (buckets: string[]): Promise<S3StandIn> => {
   const server = await startFauxqs({ port: 0, logger: false, init: { buckets } });
   return {
@@ -24,7 +24,10 @@ export const startFauxqsS3 = async (buckets: string[]): Promise<S3StandIn> => {
 
 export type PlainS3Options = {
   readonly latencyMs?: number;
-  /** Called first; a status that it gives is answered in place of the work (500, 503…); `'reset'` breaks the connection, `'lost'` does the work and then breaks it. */
+  /**
+   * Chooses a fault for a request: an HTTP status to return (500, 503…), `'reset'` to drop the connection, or
+   * `'lost'` to drop it after processing.
+   */
   readonly fault?: (request: {
     method: string;
     key: string;
@@ -35,9 +38,9 @@ export type PlainS3Options = {
 };
 
 /**
- * A plain `node:http` S3 of one bucket per path: objects in memory, conditional puts, ranges, paged listing,
- * multipart uploads, and every signature checked (header and query form, with expiry), by code written from the
- * Signature Version 4 documentation and not shared with what it checks.
+ * Starts an in-memory, path-style S3 server on `node:http`, with conditional puts, ranges, paginated listing
+ * and multipart uploads. It verifies every signature (header and query form, with expiry), using code written
+ * from the Signature Version 4 documentation and independent of the client's.
  */
 export const startPlainS3 = async (
   options: PlainS3Options = {},
@@ -221,7 +224,7 @@ const hmac = (key: string | Buffer, text: string): Buffer => createHmac('sha256'
 const uri = (text: string): string =>
   encodeURIComponent(text).replaceAll(/[!'()*]/g, (c) => `%${c.charCodeAt(0).toString(16).toUpperCase()}`);
 
-/** Signature Version 4 as the server sees it: whatever headers the client says it signed, taken from the request. */
+/** Verifies a Signature Version 4 on the server side, using the headers that the client says it signed. */
 const signatureHolds = (
   request: IncomingMessage,
   credentials: { accessKeyId: string; secretAccessKey: string },

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { freePort } from './free-port.ts';
 
-/** Whether `weed` is on the path; conda-forge has it as `seaweedfs`. */
+/** Returns whether `weed` is on the PATH. conda-forge packages it as `seaweedfs`. */
 export const hasSeaweed = (): boolean => spawnSync('weed', ['version']).status === 0;
 
 export const seaweedKeys = { accessKeyId: 'lastro-test', secretAccessKey: 'lastro-test-secret' };

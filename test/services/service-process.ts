@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url';
 const program = fileURLToPath(new URL('../../src/entry/lastro.ts', import.meta.url));
 
 export type ServiceProcess = {
-  /** What it said when it was ready. */
+  /** The JSON line that the process printed when it was ready. */
   readonly line: { url?: string; pid: number };
   /** Its log so far, line by line. */
   readonly log: readonly string[];
-  /** Asks it to end and waits for it. */
+  /** Sends SIGTERM and waits for the process to exit. */
   readonly stop: () => Promise<void>;
 };
 

@@ -13,7 +13,7 @@ export type Spark = {
   readonly close: () => Promise<void>;
 };
 
-/** Packages that Spark reaches into on Java 17, as its own launcher opens them. */
+/** JDK packages that Spark needs opened on Java 17, as in its own launcher. */
 const opened = [
   'java.base/java.lang',
   'java.base/java.lang.invoke',

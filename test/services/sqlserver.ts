@@ -17,27 +17,30 @@ import type { Config } from '../../src/platform/config.ts';
 import { runCommand } from './command-line.ts';
 import { type TestDatabase, testDatabase } from './postgres.ts';
 
-/** A PostgreSQL to move a SQL Server to, and the command line between them. */
+/** A target PostgreSQL for a SQL Server migration, with helpers that run `lastro migrate`. */
 export type MigrationFixture = {
   readonly target: TestDatabase;
   /** The folder that `plan` writes to. */
   readonly plan: string;
   readonly env: Readonly<Partial<Record<keyof Config, string>>>;
-  /** Runs `lastro migrate …` and answers what it prints with `--json`. */
+  /** Runs `lastro migrate … --json` and returns the parsed output. */
   readonly migrate: <Answer>(...args: string[]) => Promise<Answer>;
   /** What `assess` finds, even if the command would exit with 1. */
   readonly assess: (options?: Partial<DesignOptions>) => Promise<Assessment>;
   /** Changes plan.json, as a reviewer does. */
   readonly review: (change: (plan: Plan) => void) => Promise<void>;
-  /** Plans a migration named `p` with these options, accepts what it loses, runs it and validates it. */
+  /**
+   * Plans a migration named `p` with these options, accepts its data loss findings, then runs and validates
+   * it.
+   */
   readonly move: (...options: string[]) => Promise<Certificate>;
   readonly close: () => Promise<void>;
 };
 
-/** An installation that is there already, to move to in place of a database of its own. */
+/** An existing installation to use as the target instead of a new database. */
 export type Installation = { readonly target: TestDatabase; readonly home: string };
 
-/** For a SQL Server that is there already. */
+/** Opens a migration fixture for an existing SQL Server. */
 export const openMigrationFrom = async (source: string, given?: Installation): Promise<MigrationFixture> => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-migrate-'));
   const target = given?.target ?? (await testDatabase());
@@ -77,7 +80,7 @@ export const openMigrationFrom = async (source: string, given?: Installation): P
   };
 };
 
-/** For a stand-in of SQL Server with what the script makes. */
+/** Opens a migration fixture with a SQL Server stand-in initialised by `script`. */
 export const openMigrationFixture = async (
   script: string,
   given?: Installation,

@@ -10,7 +10,7 @@ import {
 export type StoreKind = {
   name: string;
   open: () => Promise<{ opened: OpenedStore; end: () => Promise<void> }>;
-  /** Why a conditional put cannot be tried here. */
+  /** The reason to skip the conditional put test, if any. */
   noConditionalPut?: string;
 };
 
@@ -21,10 +21,10 @@ const keysUnder = async (store: Store, prefix: string): Promise<string[]> => {
 };
 const textOf = async (store: Store, key: string): Promise<string> =>
   (await (await store.get(key)).bytes()).toString();
-/** More than one part of an upload to S3. */
+/** A body larger than one part of an S3 multipart upload. */
 const big = Buffer.alloc(9 * 1024 * 1024, 'abcdefghij');
 
-/** What must hold of every object store. */
+/** Contract tests for every object store. */
 export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void => {
   describe(`object store: ${name}`, () => {
     let store: Store;

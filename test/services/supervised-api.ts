@@ -11,7 +11,7 @@ export type SupervisedApi = {
   readonly start: () => void;
   /** How often the process has exited by itself. */
   readonly exits: () => number;
-  /** undefined while the process does not export it. */
+  /** Returns a metric's value, or undefined while the process does not export it. */
   readonly metric: (name: string) => Promise<number | undefined>;
   /** Waits until the process reports its region as active, or as a standby. */
   readonly untilActive: (isActive: boolean) => Promise<unknown>;

@@ -2,26 +2,23 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 
 export type TcpProxy = {
-  /** The address of a database with this proxy in place of its server. */
+  /** The database URL that connects through this proxy. */
   readonly url: string;
-  /**
-   * The machine behind is lost: what is open there is gone, and nobody is told. What is opened from now on gets no
-   * answer either, until `comeBack`.
-   */
+  /** Simulates a lost host: open connections go silent, and new ones get no response until `comeBack`. */
   readonly lose: () => void;
-  /** Nothing listens any more: what is open is cut, and so is what is opened, until `comeBack`. */
+  /** Simulates a stopped server: closes open connections, and closes new ones until `comeBack`. */
   readonly stop: () => void;
   readonly comeBack: () => void;
-  /** From now on it stands before another server, as a name does that is given a new address. */
+  /** Sends new connections to another server, like a DNS change. */
   readonly lead: (databaseUrl: string) => void;
-  /** Cuts what is open, as a server does that is started again. */
+  /** Resets open connections, as a server restart does. */
   readonly reset: () => void;
   readonly close: () => Promise<void>;
 };
 
 type Link = { client: Socket; server: Socket | undefined };
 
-/** Stands between a process and its PostgreSQL, to do what networks and lost machines do. */
+/** Starts a TCP proxy in front of a server such as PostgreSQL, to simulate network and host failures. */
 export const startTcpProxy = async (databaseUrl: string): Promise<TcpProxy> => {
   const url = new URL(databaseUrl);
   const targetOf = ({ hostname, port }: URL) => ({ host: hostname, port: Number(port) });
@@ -62,7 +59,7 @@ export const startTcpProxy = async (databaseUrl: string): Promise<TcpProxy> => {
         link.server = undefined;
         server?.unpipe(client);
         client.unpipe(server);
-        // Taken and thrown away, as a network does.
+        // Discard whatever the client sends, as a dead network path does.
         client.resume();
         server?.destroy();
       }

@@ -5,7 +5,7 @@ import { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import forge from 'node-forge';
 
-/** A key, and its certificate for `localhost`, signed by itself. */
+/** Returns a key and a self-signed certificate for `localhost`. */
 export const localCertificate = (): { key: string; cert: string } => {
   const { privateKey } = generateKeyPairSync('rsa', {
     modulusLength: 2_048,
@@ -29,8 +29,8 @@ const prelogin = 0x12;
 const headerSize = 8;
 
 /**
- * The wire under TLS as TDS 7.4 has it ([MS-TDS] 3.2.5.2): the handshake travels in packets of its own protocol, what follows
- * as it is. The client's first bytes without such a packet say when that begins.
+ * The transport under TLS in TDS 7.4 ([MS-TDS] 3.2.5.2): the handshake is wrapped in PRELOGIN packets, and
+ * later records are not. Wrapping ends with the client's first unwrapped bytes.
  */
 const wireTo = (client: Socket): Duplex => {
   let isWrapped = true;
@@ -51,7 +51,7 @@ const wireTo = (client: Socket): Duplex => {
   return wire;
 };
 
-/** Stands before a SQL Server that speaks no TLS, and speaks it with its clients. Answers its port. */
+/** Starts a TLS-terminating proxy in front of a SQL Server without TLS, and returns its port. */
 export const startTlsFront = async (
   serverPort: number,
   { key, cert }: { key: string; cert: string },
@@ -62,7 +62,7 @@ export const startTlsFront = async (
     client.once('close', () => server.destroy());
     client.once('data', (question) => server.write(question));
     server.once('data', (answer: Buffer) => {
-      // Its last byte says whether the server wants TLS.
+      // The last byte of the PRELOGIN response is the server's encryption setting.
       answer[answer.length - 1] = 1;
       const secure = new TLSSocket(wireTo(client) as Socket, {
         isServer: true,

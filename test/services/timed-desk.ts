@@ -9,8 +9,8 @@ import { openDecisions } from '../../src/quorum/quorum.ts';
 import { openDesk } from './desk.ts';
 
 /**
- * The order desk's functions over a real database and the sandbox's partners, with a clock that the test sets and
- * notification jobs that run only when it says so.
+ * Opens the order desk's functions over a real database and the sandbox's partners, with a manual clock and
+ * notification jobs that run only on `runJobs`.
  */
 export const openTimedDesk = async () => {
   const desk = await openDesk({ worker: false });

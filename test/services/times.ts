@@ -1,3 +1,6 @@
-/** How often chance tries a property: the long suite (`npm run test:crash`) tries what the everyday one has no time for. */
+/**
+ * Returns the number of property test runs: `long` in the crash suite (`npm run test:crash`), otherwise
+ * `everyday`.
+ */
 export const times = (everyday: number, long: number): number =>
   process.env['LASTRO_TEST_SUITE'] === 'crash' ? long : everyday;

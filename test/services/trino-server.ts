@@ -11,8 +11,8 @@ import { installedPeer } from './peer-cache.ts';
 
 const run = promisify(execFile);
 
-// The newest server whose parts Maven Central has, some 600 MB, fetched once. It needs Java 24. Its HDFS part, which
-// opens `file:` locations, is there of the release before only.
+// The newest Trino whose parts are on Maven Central (about 600 MB, downloaded once). It needs Java 24. Its
+// HDFS part, which opens `file:` locations, is available only for an earlier release.
 const version = '476';
 const parts = [
   { artifact: `trino-server-core:${version}:tar.gz`, into: '' },
@@ -25,7 +25,7 @@ const oldestJava = 24;
 /** Rules of file-based access control, and the groups of each user. The user `test` must be able to read a table. */
 export type TrinoAccess = { readonly rules: object; readonly groups: Readonly<Record<string, string>> };
 
-/** Maven Central has none of Trino's own providers of groups. */
+/** Source of a minimal group provider plugin, because Maven Central has none of Trino's own. */
 const groupsPlugin = `
 import io.trino.spi.Plugin;
 import io.trino.spi.security.*;
@@ -58,7 +58,7 @@ export type TrinoServer = {
   readonly url: string;
   /** The rows of a statement; null if it failed. */
   readonly ask: (statement: string) => Promise<string[][] | null>;
-  /** Ends a worker node with SIGKILL. The coordinator works too, and stays. */
+  /** Kills a worker node with SIGKILL. The coordinator, which also acts as a worker, keeps running. */
   readonly killWorker: () => Promise<void>;
   readonly stop: () => Promise<void>;
 };
@@ -66,13 +66,13 @@ export type TrinoServer = {
 export type TrinoLayout = {
   /** The catalog's properties for its file system. Default: local files. */
   readonly storage?: readonly string[];
-  /** Nodes beside the coordinator. */
+  /** Number of worker nodes besides the coordinator. */
   readonly workers?: number;
 };
 
 /**
- * Starts a real Trino whose catalog `lake` is the lake's own in PostgreSQL: it sees every table and every commit as
- * they are. Needs Java 24 or newer, and Maven.
+ * Starts a real Trino whose `lake` catalog is Lastro's own catalog in PostgreSQL, so it sees every table and
+ * commit. Needs Java 24 or newer, and Maven.
  */
 export const startTrinoServer = async (
   databaseUrl: string,
@@ -151,7 +151,7 @@ const startNode = async (
   await writeFile(file, `${config.join('\n')}\n`);
   const options = [
     '-Xmx2500M',
-    // Half of the processor time of a test would go to the optimising compiler.
+    // Disable the optimising JIT compiler, which would use half of a test's CPU time.
     '-XX:TieredStopAtLevel=1',
     '-XX:ReservedCodeCacheSize=256M',
     '-Djdk.attach.allowAttachSelf=true',
@@ -183,7 +183,7 @@ const writeAccess = async (folder: string, { rules, groups }: TrinoAccess): Prom
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
 };
 
-/** The first Java that is new enough: JAVA_HOME's, the path's, or one of those that Debian's folder has. */
+/** Finds the first Java that is new enough, in JAVA_HOME, on the PATH or in Debian's /usr/lib/jvm. */
 const findJava = async (): Promise<string> => {
   const folder = '/usr/lib/jvm';
   const installed = await readdir(folder).catch((): string[] => []);
@@ -206,7 +206,7 @@ const releaseOf = async (java: string): Promise<number> => {
     const { stderr } = await run(java, ['-version']);
     return Number(/version "(\d+)/.exec(stderr)?.[1] ?? 0);
   } catch {
-    // Not there, or no Java.
+    // The program is missing or is not Java.
     return 0;
   }
 };
@@ -248,14 +248,17 @@ const untilStarted = async (url: string, nodes: readonly ChildProcess[], home: s
   throw new Error('Trino did not start within five minutes');
 };
 
-/** A single node is not asked, because access rules may deny the `system` catalog. */
+/**
+ * Returns whether all nodes are active. A single node is not queried, because access rules may deny the
+ * `system` catalog.
+ */
 const hasNodes = async (url: string, count: number): Promise<boolean> =>
   count === 1 ||
   (await ask(url, "SELECT node_id FROM system.runtime.nodes WHERE state = 'active'"))?.length === count;
 
 /**
- * A server that has just started does not know itself as a worker yet, and plans what needs none: it counts as started
- * when it has read a table.
+ * Returns whether Trino can read a table. Just after startup it has not registered itself as a worker, so
+ * only trivial queries succeed.
  */
 const answersQueries = async (url: string): Promise<boolean> => {
   const named = await ask(
@@ -267,7 +270,7 @@ const answersQueries = async (url: string): Promise<boolean> => {
   return (await ask(url, `SELECT count(*) FROM lake."${table[0]}"."${table[1]}"`)) !== null;
 };
 
-/** The rows of a statement; null where it failed. */
+/** Runs a statement and returns its rows, or null if it failed. */
 const ask = async (url: string, statement: string): Promise<string[][] | null> => {
   type Page = { nextUri?: string; data?: string[][]; error?: object };
   try {

@@ -7,9 +7,9 @@ export type TrinoResult = {
   /** Each page's rows as raw JSON, so that numbers of any size can be sent. */
   pages?: string[];
   error?: { message: string; errorName: string; errorCode: number; errorType: string };
-  /** Pages without data before the first one. */
+  /** Number of empty pages before the first page with data. */
   queued?: number;
-  /** Never ends: pages without data for ever. */
+  /** If true, the statement returns empty pages forever. */
   endless?: boolean;
 };
 
@@ -18,14 +18,15 @@ export type TrinoStandIn = {
   requests: { method: string; path: string; headers: IncomingMessage['headers']; body: string }[];
   /** Statements that were ended by DELETE. */
   cancelled: string[];
-  /** Spoils the next requests to pages: an HTTP status, or a connection that breaks. */
+  /** Fails the next page requests, each with an HTTP status or a connection reset. */
   spoil: (...faults: (number | 'reset')[]) => void;
   close: () => Promise<void>;
 };
 
 /**
- * Speaks Trino's client protocol over real HTTP: POST /v1/statement, pages at nextUri, DELETE. It executes nothing:
- * `answer` says what each statement gives. `origin` in nextUri can be changed to play a wrongly set up proxy.
+ * Serves Trino's client protocol over HTTP: POST /v1/statement, pages at nextUri, and DELETE. It executes
+ * nothing; `answer` supplies each result. `pagesAt` changes the origin in nextUri, to simulate a
+ * misconfigured proxy.
  */
 export const startTrinoStandIn = async (
   answer: (sql: string) => TrinoResult | Promise<TrinoResult>,

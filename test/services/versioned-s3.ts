@@ -9,7 +9,7 @@ type Reply = { status: number; body?: string | Buffer; headers?: Record<string, 
 
 export type VersionedS3 = {
   readonly endpoint: string;
-  /** By `bucket/key`, newest first. */
+  /** Object versions by `bucket/key`, newest first. */
   readonly versions: ReadonlyMap<string, readonly Version[]>;
   /** Adds a version, or a delete marker. */
   readonly add: (path: string, body: Buffer | undefined) => void;

@@ -2,8 +2,8 @@ import type pg from 'pg';
 import { eventually } from './desk.ts';
 
 /**
- * Waits until every transaction is over that was open when this was called. Those of other databases on the same
- * server count as well, and the tests that run beside this one have theirs.
+ * Waits until all transactions that are open now have ended. This includes other databases on the same
+ * server, such as those of parallel tests.
  */
 export const transactionsOver = async (pool: pg.Pool): Promise<void> => {
   const { rows } = await pool.query<{ xid: string }>('SELECT pg_current_xact_id()::text AS xid');

@@ -62,7 +62,8 @@ export const exportedTypes: SurfacePart<ExportedTypes> = {
   breaks: (released, current) =>
     compareEntries(released.modules, current.modules, (oldExports, newExports) =>
       compareEntries(oldExports, newExports, (before, after) => {
-        // A type's direction shows in the functions that take or return it.
+        // A type alone has no direction (input or output). That is checked in the functions that take or
+        // return it.
         if ('type' in before && 'type' in after)
           return schemaBreaks(before.type, after.type, 'either', { released, current });
         if ('value' in before && 'value' in after)

@@ -125,7 +125,10 @@ const parameterBreaks = (released: Operation, current: Operation, documents: Doc
   ];
 };
 
-/** `admin` includes every scope, so its holders keep a route that comes to require another. */
+/**
+ * Reports narrowed access to a route. `admin` includes every scope, so replacing it with another scope is not
+ * a break.
+ */
 const accessBreaks = ({ 'x-access': before }: Operation, { 'x-access': after }: Operation): string[] =>
   after === before ||
   after === 'public' ||
@@ -159,7 +162,10 @@ const operationBreaks = (
     ),
   ].map((line) => ` ${line}`);
 
-/** An open enum would hide a removed value. Releases up to 0.3 named a wildcard parameter `*`, which is the same route. */
+/**
+ * Normalises a document for comparison. It closes enums, since an open enum would hide a removed value, and
+ * renames the wildcard parameter that releases up to 0.3 called `*`.
+ */
 const comparable = (document: OpenApi): OpenApi =>
   JSON.parse(
     JSON.stringify(closedDocument(document, { fields: false }))

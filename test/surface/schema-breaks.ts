@@ -12,7 +12,7 @@ export type Schema = {
   required?: string[];
   additionalProperties?: Schema | boolean;
   items?: Schema;
-  /** Only for `type: 'function'`. */
+  /** The function's parameters, only for `type: 'function'`. */
   parameters?: Schema;
   returns?: Schema;
   [keyword: string]: unknown;
@@ -112,7 +112,7 @@ const compareUnions = (
   if (direction === 'output' && before.some(({ type }) => type === undefined)) return [];
   const lost = before.flatMap((variant) => {
     const candidates = after.filter((each) => canReplace(variant, each, direction));
-    // Output that is never null any more breaks no reader.
+    // Removing null from an output type breaks no reader.
     if (candidates.length === 0)
       return direction === 'output' && variant.type === 'null' ? [] : [`: ${label(variant)} was removed`];
     return candidates

@@ -41,7 +41,7 @@ describe('files', () => {
   });
 
   it('do not hand on what others export, but for a front door what is in its own folder', () => {
-    // And the paths that pipeline files of release 0.1.0 import.
+    // Module entry files, plus the paths that pipeline files of release 0.1.0 import.
     const frontDoor = /^src\/(?:([a-z-]+)\/\1|pipelines\/(?:define|declaration))\.ts$/;
     const reexport = /^export\s+(?:type\s+)?(\*|\{[^}]*\})[^;]*?\bfrom\s*['"](\.[^'"]*)?/gm;
     const publicEntry = /^src\/library\//;
@@ -66,7 +66,7 @@ describe('files', () => {
         ),
       );
     expect(named).toContainEqual({ path: 'docs/architecture.md', name: 'src/lake/lake.ts' });
-    // Tests that are named without their folder; `x.pg.test.ts` stands for all of a kind.
+    // Also check test files mentioned without a folder. `x.pg.test.ts` is a placeholder name.
     const tests = new Set(files.map(({ path }) => path.slice(path.lastIndexOf('/') + 1)));
     const short = files
       .filter(({ path }) => path.endsWith('.md'))
@@ -123,13 +123,13 @@ describe('files', () => {
 
   it('have no download addresses in the lock file', () => {
     const lock = files.find(({ path }) => path === 'package-lock.json')?.text ?? '';
-    // The portal is a link to its folder, which is no address.
+    // The portal's entry is a workspace link, not a URL.
     expect(lock).not.toMatch(/"resolved": "(?!portal")/);
     expect(lock).toMatch(/"integrity": "sha512-/);
   });
 
   it('have every optional dependency in the lock file, of other platforms too', () => {
-    // `npm ci` refuses a lock file that lacks one, and npm leaves those out that its registry does not have.
+    // `npm ci` rejects a lock file that lacks one, and npm omits those that its registry does not have.
     const lock = JSON.parse(files.find(({ path }) => path === 'package-lock.json')?.text ?? '{}') as {
       packages: Record<string, { optionalDependencies?: Record<string, string> }>;
     };

@@ -41,7 +41,7 @@ export const importViolation = ({ from, to, relative, typeOnly }: Import): strin
   return `${from} imports ${to}: only src/${target.folder}/${target.folder}.ts may be imported from outside`;
 };
 
-/** The import cycles of a tree, each as the list of its files. Imports of types count: they, too, are read in circles. */
+/** Returns the import cycles, each as a list of files. Type-only imports count too. */
 export const importCycles = (imports: Import[]): string[][] => {
   const targets = new Map<string, string[]>();
   for (const { from, to, relative } of imports) {

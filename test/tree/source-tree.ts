@@ -7,7 +7,7 @@ export type SourceFile = { readonly path: string; readonly text: string };
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Not ours, or not text that people wrote. */
+/** Folders with third-party, generated or fixture content. */
 const ignored = new Set([
   'node_modules',
   '.git',
@@ -20,7 +20,7 @@ const ignored = new Set([
 ]);
 const textual = /\.(ts|tsx|js|mjs|json|md|sql|sh|yml|yaml|html|css|txt)$|^(?:LICENSE|run)$/;
 
-/** Every text file that people wrote, in the given folders (or the whole checkout). */
+/** Reads every source text file in the given folders (default: the whole checkout). */
 export const readTree = async (folders: string[] = ['.']): Promise<SourceFile[]> => {
   const files: SourceFile[] = [];
   const visit = async (folder: string): Promise<void> => {
@@ -38,7 +38,7 @@ export const readTree = async (folders: string[] = ['.']): Promise<SourceFile[]>
 export const isTypeScript = ({ path }: SourceFile): boolean => /\.tsx?$/.test(path);
 export const isTest = (path: string): boolean => /\.test\.tsx?$/.test(path) || path.startsWith('test/');
 
-/** An import as written: `to` is a path in the tree where it was relative, else the package's name. */
+/** An import statement. `to` is a repository path for a relative import, otherwise the package name. */
 export type Import = { from: string; to: string; relative: boolean; typeOnly: boolean };
 
 const statement = /^(import|export)\s+(type\s+)?(?:[^'"`;]*?\bfrom\s*)?['"]([^'"\n]+)['"]/gm;
@@ -64,7 +64,7 @@ const packageName = (specifier: string): string =>
         .slice(0, specifier.startsWith('@') ? 2 : 1)
         .join('/');
 
-/** The text without comments and the contents of strings, so that words in them count for nothing. */
+/** Strips comments and string contents, so that searches match only code. */
 export const codeOf = (text: string): string =>
   text.replaceAll(
     /\/\*[\s\S]*?\*\/|(?<!:)\/\/.*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/g,

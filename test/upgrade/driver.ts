@@ -21,7 +21,7 @@ export const newSite = async (folder: string): Promise<Site> => {
   const free = new Set<number>();
   while (free.size < 7) free.add(await freePort());
   const [api, sandbox, worker, dynamo, sources, sqlserver, partners] = free;
-  // None of the caller's settings: no real database, bucket or partner is ever reached.
+  // Inherit none of the caller's settings, so that no real database, bucket or partner is ever reached.
   const env = {
     PATH: process.env.PATH ?? '',
     LASTRO_HOME: join(folder, 'home'),
@@ -41,7 +41,7 @@ export const newSite = async (folder: string): Promise<Site> => {
   return { folder, ports: { api, sandbox, worker, dynamo, sources, sqlserver, partners }, env };
 };
 
-/** Writes a file of the site; anything but text as JSON. */
+/** Writes a file in the site's folder. Content other than a string is written as JSON. */
 export const put = ({ folder }: Site, path: string, content: unknown): void => {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
   writeFileSync(join(folder, path), typeof content === 'string' ? content : JSON.stringify(content, null, 1));
@@ -61,7 +61,10 @@ type Request = { scope?: string; area?: string; body?: object; headers?: Record<
 
 export type Lastro = ReturnType<typeof openLastro>;
 
-/** The release in the folder `root`, working on a site; `issuer` mints its tokens instead. Disposing stops what it started. */
+/**
+ * Opens a driver for the release in `root` on a site. If given, `issuer` mints the tokens. Disposing it stops
+ * the processes that it started.
+ */
 export const openLastro = (
   root: string,
   site: Site,
@@ -147,7 +150,7 @@ export const openLastro = (
     json: async (...args: Argument[]) => JSON.parse(await text(...args, '--json')),
     /** Whether the release has a group of commands. */
     has: async (group: string) => new RegExp(`^  ${group} `, 'm').test(await text('--help')),
-    /** An order, once it is decided. */
+    /** Waits until an order is decided, and returns it. */
     decided: (key: string) =>
       until(`the decision of ${key}`, async () => {
         const { body } = await http('GET', `/v1/orders/${key}`);

@@ -96,7 +96,7 @@ const trainModel = async (lastro: Lastro): Promise<boolean> => {
   return true;
 };
 
-/** A report, once it has ended. */
+/** Waits until a report has finished, and returns it. */
 export const endedReport = (lastro: Lastro, id: string) =>
   until(`the report ${id}`, async () => {
     const { body } = await lastro.http('GET', `/v1/reports/${id}`, { scope: reportScopes });

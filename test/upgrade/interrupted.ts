@@ -32,7 +32,7 @@ export const interruptUpgrade = async (lastro: Lastro): Promise<number> => {
     const exited = once(child, 'exit');
     for await (const line of createInterface(child.stderr)) {
       if (!line.includes(step)) continue;
-      // Into the step, and for the last one into the migrations that follow the commit.
+      // Delay the first kill into its step, and the last one into the migrations that follow the commit.
       await sleep(index === 0 || index === steps.length - 1 ? 30 : 0);
       child.kill('SIGKILL');
       if (index % 2 === 1) crashPostgres(lastro.site.env.LASTRO_HOME);

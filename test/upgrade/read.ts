@@ -12,7 +12,7 @@ type Read = (name: string, look: () => Promise<unknown>) => Promise<void>;
 const pick = (object: Reads, ...names: string[]) =>
   Object.fromEntries(names.map((name) => [name, object[name]]));
 
-/** Compared column by column, so that a new column is no difference. */
+/** Reads a hash of each table column, so that a newly added column does not count as a difference. */
 const readTables = async (lastro: Lastro, read: Read, names: string[]): Promise<void> => {
   const select = (table: string) =>
     `SELECT '${table}' AS t, CAST(to_json(r) AS VARCHAR) AS r FROM (SELECT CAST(COLUMNS(*) AS VARCHAR) FROM ${table}) r`;
@@ -148,10 +148,10 @@ export const readHome = async (lastro: Lastro, filled: Filled, expected?: Reads)
   return found;
 };
 
-/** Sentences for people, which a release may reword. */
+/** Paths of human-readable text, which a release may reword. */
 const wording = /\/(explanation|impediments\/\d+|steps\/\d+\/text)$/;
 
-/** What is missing or changed in `found`. New fields are no difference, nor is new wording. */
+/** Lists the values that are missing or changed in `found`, ignoring new fields and reworded text. */
 export const differences = (expected: unknown, found: unknown, path = ''): string[] => {
   if (found?.failed && typeof found.failed === 'string') return [found.failed];
   if (wording.test(path) && typeof expected === 'string' && typeof found === 'string') return [];

@@ -91,7 +91,7 @@ type Work = Awaited<ReturnType<typeof leaveWork>>;
 const checkPipeline = async (lastro: Lastro, check: Check, { pipeline }: Work): Promise<void> => {
   await check('pipeline status has the fields of the old runs', async () => {
     const lastRuns = (await silverRuns(lastro)).slice(0, pipeline.lastRuns.length);
-    // These two have had other values since 0.2.0.
+    // Ignore `runId` and `kind`, whose values changed in 0.2.0.
     const expected = pipeline.lastRuns.map(({ runId: _, kind: __, ...run }) => run);
     assert.notEqual(expected.length, 0);
     assert.deepEqual(differences(expected, lastRuns), []);
@@ -204,7 +204,7 @@ const checkAfterUpgrade = async (
     assert.equal((await lastro.json('audit', 'verify')).intact, true),
   );
   await check('no job died', async () => {
-    // The built-in pipelines have no source here.
+    // Ignore pipeline jobs, because the built-in pipelines have no source in this test.
     const dead = (await lastro.json('jobs', 'dead')).filter(({ queue }) => !queue.startsWith('pipeline'));
     assert.deepEqual(dead, []);
   });

@@ -17,7 +17,7 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
 });
 
-/** Puts the filled home back. `cp -a` keeps the owners and modes that PostgreSQL insists on. */
+/** Restores the filled home. `cp -a` preserves the owners and modes that PostgreSQL requires. */
 const resetHome = ({ env: { LASTRO_HOME: home } }: Site): void => {
   rmSync(home, { recursive: true });
   execFileSync('cp', ['-a', `${home}.filled`, home]);
@@ -57,7 +57,7 @@ const upgradeHome = async (version: Version, folder: string): Promise<void> => {
   compare(`upgrade from ${version}${kills}`, expected, await readWith(checkout, site, filled, expected));
   if (options.short) return;
 
-  // The rollback of docs/upgrading.md.
+  // Test the rollback procedure in docs/upgrading.md.
   resetHome(site);
   await current.text('schema', 'upgrade');
   const copy = join(home, `before-upgrade/postgres-${version}`);
