@@ -42,8 +42,8 @@ const environmentOf = (stack: string, name: string): Record<string, unknown> => 
   return Object.fromEntries((container?.Environment ?? []).map(({ Name, Value }) => [Name, Value]));
 };
 
-describe('the task roles', () => {
-  it("have the description's statements for the resources that exist, and no others", () => {
+describe('task roles', () => {
+  it('gives each task role exactly the described statements for the resources that exist', () => {
     const absent = [
       'sources',
       'source_keys',
@@ -62,7 +62,7 @@ describe('the task roles', () => {
       );
   });
 
-  it('have no statement for every resource', () => {
+  it('gives no task role a statement on all resources', () => {
     const statements = ['apitaskTaskRole', 'workertaskTaskRole'].flatMap(statementsOf);
     assert.deepEqual(
       statements.filter(({ Resource }) => [Resource].flat().includes('*')),
@@ -70,23 +70,23 @@ describe('the task roles', () => {
     );
   });
 
-  it('give the upgrade task no permissions', () => {
+  it('gives the upgrade task no permissions', () => {
     assert.deepEqual(statementsOf('upgradetaskTaskRole'), []);
   });
 });
 
-describe('the stacks', () => {
-  it('name real availability zones', () => {
+describe('CloudFormation stacks', () => {
+  it('places subnets in real availability zones', () => {
     const zones = propertiesOf('LastroData', 'AWS::EC2::Subnet').map((subnet) => subnet['AvailabilityZone']);
     assert.deepEqual([...new Set(zones)], ['sa-east-1a', 'sa-east-1b', 'sa-east-1c']);
   });
 
-  it("check the API's liveness, not its database", () => {
+  it("uses the API's liveness endpoint for the load balancer's health check", () => {
     const [group] = propertiesOf('LastroDesk', 'AWS::ElasticLoadBalancingV2::TargetGroup');
     assert.equal(group?.['HealthCheckPath'], '/livez');
   });
 
-  it("run this checkout's version as an unprivileged user on a read-only file system", () => {
+  it("runs this checkout's version as an unprivileged user on a read-only file system", () => {
     const containers = ['LastroUpgrade', 'LastroDesk'].flatMap(containersOf);
     assert.equal(containers.length, 5);
     for (const container of containers) {
@@ -97,7 +97,7 @@ describe('the stacks', () => {
     }
   });
 
-  it("keep the lake's replaced files for as long as Aurora keeps backups", () => {
+  it("retains the lake's replaced files as long as Aurora retains backups", () => {
     const [cluster] = propertiesOf('LastroData', 'AWS::RDS::DBCluster');
     assert.equal(
       environmentOf('LastroDesk', 'worker')['BACKUP_KEEP_DAYS'],
@@ -105,14 +105,14 @@ describe('the stacks', () => {
     );
   });
 
-  it('print the statements that create the database role', () => {
+  it('outputs the statements that create the database role', () => {
     assert.match(
       outputOf('LastroData', 'CreateRole'),
       /CREATE ROLE .*rds_iam .*GRANT CREATE ON DATABASE lastro TO lastro_desk/,
     );
   });
 
-  it('evaluate rules no more often than managed Prometheus allows', () => {
+  it('evaluates rules no more often than managed Prometheus allows', () => {
     const [rules] = propertiesOf('LastroDesk', 'AWS::APS::RuleGroupsNamespace');
     const intervals = [...String(rules?.['Data']).matchAll(/interval: (\w+)/g)].map(
       ([, interval]) => interval,
@@ -120,14 +120,14 @@ describe('the stacks', () => {
     assert.deepEqual([...new Set(intervals)], ['30s']);
   });
 
-  it('scale workers by the jobs that wait for one', () => {
+  it('scales workers by the job backlog', () => {
     const metrics = propertiesOf('LastroDesk', 'AWS::CloudWatch::Alarm')
       .filter((alarm) => JSON.stringify(alarm['AlarmActions'] ?? '').includes('Waiting'))
       .map((alarm) => [alarm['MetricName'], alarm['Threshold']]);
     assert.deepEqual(metrics, [['lastro_worker_backlog_seconds', 30]]);
   });
 
-  it('expire delete markers, Athena results and the bodies of large messages', () => {
+  it('expires delete markers, Athena results and the bodies of large messages', () => {
     const rulesOf = (stack: string): unknown[] => {
       const bucket = propertiesOf(stack, 'AWS::S3::Bucket').find(({ BucketName }) => BucketName) ?? {};
       const { Rules } = bucket['LifecycleConfiguration'] as { Rules: Properties[] };
@@ -146,7 +146,7 @@ describe('the stacks', () => {
   });
 });
 
-describe('a second region', () => {
+describe('standby region', () => {
   it("attaches no secret to the standby's cluster", () => {
     const attachment = 'AWS::SecretsManager::SecretTargetAttachment';
     assert.equal(propertiesOf('LastroData', attachment).length, 1);
@@ -154,7 +154,7 @@ describe('a second region', () => {
     assert.doesNotMatch(JSON.stringify(templateOf('StandbyLastroData')), /resolve:secretsmanager/);
   });
 
-  it('prints how to copy the image that was pushed before replication began', () => {
+  it('outputs a command to copy the image that was pushed before replication began', () => {
     const image = (region: string): string =>
       `111122223333.dkr.ecr.${region}.amazonaws.com/lastro:${manifest.version}`;
     assert.ok(
@@ -175,7 +175,7 @@ describe('a second region', () => {
     assert.equal(replica?.Resource, 'arn:aws:s3:::lastro-store-111122223333-us-east-1/*');
   });
 
-  it('is healthy for Route 53 only while it is the active one', () => {
+  it('reports a region as healthy to Route 53 only while it is active', () => {
     for (const stack of ['LastroDesk', 'StandbyLastroDesk']) {
       const [, alarm] = resourcesOf(stack).find(([id]) => id.startsWith('TakesNoOrders')) ?? [];
       assert.partialDeepStrictEqual(alarm?.Properties, {
@@ -188,7 +188,7 @@ describe('a second region', () => {
     }
   });
 
-  it('joins the global database without the properties that it inherits', () => {
+  it('joins the standby cluster to the global database without setting inherited properties', () => {
     const [cluster = {}] = propertiesOf('StandbyLastroData', 'AWS::RDS::DBCluster');
     const [everywhere] = propertiesOf('LastroGlobalDatabase', 'AWS::RDS::GlobalCluster');
     assert.equal(cluster['GlobalClusterIdentifier'], everywhere?.['GlobalClusterIdentifier']);
@@ -208,7 +208,7 @@ describe('a second region', () => {
     assert.ok(fromSecond.includes(`:${first}"`), fromSecond);
   });
 
-  it('has the secondary failover record', () => {
+  it('creates primary and secondary DNS failover records', () => {
     const records = ['LastroDesk', 'StandbyLastroDesk'].flatMap((stack) =>
       propertiesOf(stack, 'AWS::Route53::RecordSet'),
     );
@@ -222,7 +222,7 @@ describe('a second region', () => {
   });
 });
 
-describe('sharing the lake', () => {
+describe('lake sharing', () => {
   const grants = propertiesOf('LastroSharing', 'AWS::LakeFormation::PrincipalPermissions');
 
   it('grants an area its own rows, and the tables that belong to no area', () => {
@@ -236,7 +236,7 @@ describe('sharing the lake', () => {
     assert.ok(granted.includes('areas lastro-all'), granted.join());
   });
 
-  it('has filters only for the tables that exist after the first order, unless others are named', async () => {
+  it('creates filters only for the tables that exist after the first order, unless others are named', async () => {
     const tables = propertiesOf('LastroSharing', 'AWS::LakeFormation::DataCellsFilter').map(
       (filter) => `${filter['DatabaseName']}.${filter['TableName']}`,
     );

@@ -34,8 +34,8 @@ const orders = ({ fixture }: Fixture, sql: string) => fixture.rows(archivedOrder
 const liveFiles = async ({ fixture }: Fixture) =>
   tableFiles(fixture.lake, await loadTable(fixture.lake, archivedOrdersTable));
 
-describe('made-up archived orders', () => {
-  it('are the same for the same options', async () => {
+describe('synthetic archived orders', () => {
+  it('generates the same orders for the same options', async () => {
     const content = 'SELECT count(*)::INT AS rows, bit_xor(hash(COLUMNS(*)::VARCHAR))::VARCHAR FROM t';
     expect(await makeArchivedOrders(second.deps, options)).toEqual({ orders: 1_010 });
     expect(await orders(second, content)).toEqual(await orders(first, content));
@@ -44,7 +44,7 @@ describe('made-up archived orders', () => {
     ]);
   });
 
-  it('are added once, in one commit', async () => {
+  it('adds the orders only once, in a single commit', async () => {
     const { metadata } = await loadTable(first.fixture.lake, archivedOrdersTable);
     expect(metadata.snapshots).toHaveLength(1);
     expect(await makeArchivedOrders(first.deps, options)).toEqual({ orders: 0 });
@@ -52,7 +52,7 @@ describe('made-up archived orders', () => {
     expect(await orders(second, 'SELECT count(*)::INT AS rows FROM t')).toEqual([{ rows: 1_040 }]);
   });
 
-  it('lie in one file for each month and area, sorted for one client’s orders, and all in the lookup', async () => {
+  it('writes one file per month and area, sorted by client and covered by the lookup index', async () => {
     const files = await liveFiles(first);
     expect(files).toHaveLength(4);
     expect(files.reduce((sum, { records }) => sum + records, 0)).toBe(1_010);
@@ -72,7 +72,7 @@ describe('made-up archived orders', () => {
     }
   });
 
-  it('have values that break careless writers, one order in so many', async () => {
+  it('includes hostile values in one of every `hostileEvery` orders', async () => {
     const [found] = await orders(
       first,
       `SELECT count(*) FILTER (contrato_id LIKE '=cmd%')::INT AS formulas, count(*) FILTER (contrato_id LIKE E'%\\r\\n%')::INT AS lines,

@@ -94,12 +94,12 @@ const consulted = (request: SandboxRequest): boolean =>
   request.signers === undefined &&
   (request as Request).requester.type === 'company';
 
-describe('the cases', () => {
+describe('sandbox cases', () => {
   const decided = sandboxCases().flatMap(({ name, request, expect: end }) =>
     'verdict' in end && consulted(request) ? [{ name, request: request as Request, end }] : [],
   );
 
-  it.each(decided)('$name: $end.verdict $end.failureReason', async ({ request, end }) => {
+  it.each(decided)('decides $name as $end.verdict $end.failureReason', async ({ request, end }) => {
     const outputs = await decideAll(request);
     const refused = outputs.filter(({ verdict }) => verdict !== 'quorum');
     expect(refused.map(({ verdict }) => verdict)).toEqual(refused.map(() => 'no_quorum'));
@@ -109,7 +109,7 @@ describe('the cases', () => {
 
   const open = undeterminedCases().filter(({ request }) => consulted(request));
 
-  it.each(open)('$name: $reason', async ({ request, reason }) => {
+  it.each(open)('leaves $name undecided with $reason', async ({ request, reason }) => {
     const outcome = await decideAll(request as Request).catch((error: unknown) => error);
     if (outcome instanceof PartnerUnavailable) return expect(reason).toBe('waiting_partner');
     const [output] = outcome as QuorumOutput[];
@@ -118,7 +118,7 @@ describe('the cases', () => {
     expect(reason).toBe(missingSource ? 'waiting_partner' : 'needs_review');
   });
 
-  it('cover both verdicts, every failure of the flow and requests that are refused', () => {
+  it('covers both verdicts, every failure reason and rejected requests', () => {
     const ends = new Set(
       sandboxCases().map(({ expect: end }) =>
         'status' in end ? String(end.status) : (end.failureReason ?? end.verdict),
@@ -140,21 +140,21 @@ describe('the cases', () => {
     ]);
   });
 
-  it('have names of their own and are all for one area', () => {
+  it('gives every case a unique name and the same area', () => {
     const cases = sandboxCases();
     expect(new Set(cases.map(({ name }) => name)).size).toBe(cases.length);
     expect(new Set(cases.map(({ request }) => request.areaId))).toEqual(new Set(['CRD01']));
   });
 
-  it('use every demo company', () => {
+  it('uses every demo company in a case', () => {
     const used = JSON.stringify([sandboxCases(), undeterminedCases()]);
     const unused = [...demoCompanies().values()].filter(({ company }) => !used.includes(company.cnpj));
     expect(unused.map(({ key }) => key)).toEqual([]);
   });
 });
 
-describe('the demo companies', () => {
-  it('have valid documents, each once', () => {
+describe('demo companies', () => {
+  it('gives every demo company and person a valid, unique document', () => {
     const all = [...demoCompanies().values()];
     const cnpjs = all.map(({ company }) => company.cnpj);
     const cpfs = all.flatMap(({ people }) => people.map((person) => person.cpf));

@@ -45,18 +45,18 @@ const failure = async (args: string[], env?: NodeJS.ProcessEnv): Promise<Expecte
 };
 
 describe('lastro sandbox', () => {
-  it('prints the cases as JSON', async () => {
+  it('prints the sandbox cases as JSON', async () => {
     expect(JSON.parse(await run(['sandbox', 'cases', '--json']))).toEqual(
       JSON.parse(JSON.stringify(sandboxCases())),
     );
   });
 
-  it('prints the cases as lines', async () => {
+  it('prints the sandbox cases one per line', async () => {
     expect(await run(['sandbox', 'cases'])).toMatch(/^joint signature, alphanumeric CNPJ +quorum\n/);
     expect(await run(['sandbox', 'cases', '--undetermined'])).toContain('processing: needs_review');
   });
 
-  it('switches faults on, lists and clears them', async () => {
+  it('adds, lists and clears injected faults', async () => {
     const added = await run([
       'sandbox',
       'faults',
@@ -75,7 +75,7 @@ describe('lastro sandbox', () => {
     expect(await run(['sandbox', 'faults'])).toBe('no faults\n');
   });
 
-  it('counts calls', async () => {
+  it("prints the partners' request counts", async () => {
     expect(JSON.parse(await run(['sandbox', 'calls']))).toMatchObject({
       partners: { powers: { requests: 0 } },
     });
@@ -85,25 +85,25 @@ describe('lastro sandbox', () => {
     [['sandbox', 'faults', 'add', 'nobody', 'error'], 'found nobody'],
     [['sandbox', 'faults', 'add', 'powers', 'flood'], 'found flood'],
     [['sandbox', 'faults', 'add', 'powers', 'error', '--status', '200'], 'rejected'],
-  ])('refuses %j', async (args, message) => {
+  ])('rejects the invalid arguments %j', async (args, message) => {
     const error = await failure(args);
     expect(error.message).toContain(message);
     expect(error.exitCode).toBe(2);
   });
 
-  it('refuses a number that is none', async () => {
+  it('rejects a --times value that is not an integer', async () => {
     const add = run(['sandbox', 'faults', 'add', 'powers', 'error', '--times', 'x']);
     await expect(add).rejects.toThrow('expected an integer');
   });
 
-  it('says how to start a sandbox where none runs', async () => {
+  it('explains how to start the sandbox if it is not running', async () => {
     const error = await failure(['sandbox', 'faults'], { LASTRO_SANDBOX_PORT: '1' });
     expect(error).toMatchObject({ exitCode: 1, message: expect.stringContaining('npx lastro up') });
   });
 });
 
 describe('lastro token', () => {
-  it('prints a token alone, or with what is known of it', async () => {
+  it('prints only the token, or its details with --json', async () => {
     const token = await run(['token', '--area', 'CRD01', '--scope', 'orders:write orders:read']);
     expect(token).toMatch(/^[\w-]+\.[\w-]+\.[\w-]+\n$/);
     expect(JSON.parse(await run(['token', '--area', 'CRD02', '--json']))).toMatchObject({
@@ -112,7 +112,7 @@ describe('lastro token', () => {
     });
   });
 
-  it("speaks for clients of the bank, whose documents are not in the name of the issuer's client", async () => {
+  it("issues a customer token whose client id does not reveal the customer's documents", async () => {
     const minted = JSON.parse(await run(['token', '--client', '12ABC34501DE35,52998224725', '--json'])) as {
       token: string;
     };
@@ -129,7 +129,7 @@ describe('lastro token', () => {
       expect(await failure(['token', ...args])).toMatchObject({ exitCode: 2 });
   });
 
-  it('tells a wrong call from a sandbox that is not there', async () => {
+  it('exits with 2 for invalid arguments and with 1 if the sandbox is unreachable', async () => {
     expect(await failure(['token', '--area', 'NONE'])).toMatchObject({ exitCode: 2 });
     expect(await failure(['token'], { LASTRO_SANDBOX_PORT: '1' })).toMatchObject({ exitCode: 1 });
     const foreign = await failure(['token'], { OIDC_ISSUER: 'https://login.bank.example' });

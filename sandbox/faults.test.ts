@@ -62,7 +62,7 @@ const failure = (work: Promise<unknown>): Promise<PartnerUnavailable> =>
   );
 const requests = (partner: PartnerName): number => sandbox.calls.snapshot().partners[partner].requests;
 
-describe('a fault of a partner is a failure with its reason, never an answer', () => {
+describe('partner failures', () => {
   it.each<[FaultInput['kind'], string, number]>([
     ['error', 'server_error', 3],
     ['throttle', 'throttled', 1],
@@ -74,7 +74,7 @@ describe('a fault of a partner is a failure with its reason, never an answer', (
     ['html', 'malformed', 3],
     ['oversized', 'malformed', 3],
     ['wrong_shape', 'malformed', 1],
-  ])('%s: %s, after %i requests', async (kind, reason, asked) => {
+  ])('reports the fault %s as %s after %i requests', async (kind, reason, asked) => {
     const { partners } = open();
     sandbox.faults.add({ partner: 'powers', kind });
     const error = await failure(partners.powers(joint, call));
@@ -82,7 +82,7 @@ describe('a fault of a partner is a failure with its reason, never an answer', (
     expect(requests('powers')).toBe(asked);
   });
 
-  it('no answer in time is a timeout, not asked again at once; a slow one in time is an answer', async () => {
+  it('times out without an immediate retry, but accepts a slow response within the timeout', async () => {
     const { partners } = open({ timeoutMs: 1_000 });
     sandbox.faults.add({ partner: 'registry', kind: 'timeout' });
     sandbox.faults.add({ partner: 'powers', kind: 'latency', ms: 10_000, times: 1 });
@@ -99,30 +99,33 @@ describe('a fault of a partner is a failure with its reason, never an answer', (
     expect((await open().partners.powers(joint, call)).value.representatives).toHaveLength(3);
   });
 
-  it.each(['parameters', 'domains', 'people', 'notifications'] as const)('%s alike', async (partner) => {
-    const { partners } = open();
-    sandbox.faults.add({ partner, kind: 'error' });
-    const recipient = { document: '1', name: 'n', email: null, phone: null };
-    const asking = {
-      parameters: () => partners.parameters('CRD01', call),
-      domains: () => partners.domains(call),
-      people: () => partners.people(['1'], call),
-      notifications: () =>
-        partners.notify(
-          {
-            idempotencyKey: 'k',
-            orderKey: 'o',
-            areaId: 'CRD01',
-            template: 'signature_requested' as const,
-            recipient,
-          },
-          call,
-        ),
-    };
-    expect(await failure(asking[partner]())).toMatchObject({ partner, reason: 'server_error' });
-  });
+  it.each(['parameters', 'domains', 'people', 'notifications'] as const)(
+    'reports a 5xx from the %s partner as server_error',
+    async (partner) => {
+      const { partners } = open();
+      sandbox.faults.add({ partner, kind: 'error' });
+      const recipient = { document: '1', name: 'n', email: null, phone: null };
+      const asking = {
+        parameters: () => partners.parameters('CRD01', call),
+        domains: () => partners.domains(call),
+        people: () => partners.people(['1'], call),
+        notifications: () =>
+          partners.notify(
+            {
+              idempotencyKey: 'k',
+              orderKey: 'o',
+              areaId: 'CRD01',
+              template: 'signature_requested' as const,
+              recipient,
+            },
+            call,
+          ),
+      };
+      expect(await failure(asking[partner]())).toMatchObject({ partner, reason: 'server_error' });
+    },
+  );
 
-  it('a 404 counts as an answer only with the code of one', async () => {
+  it('treats a 404 as "not found" only if it has the partner\'s error code', async () => {
     const { partners } = open();
     expect((await partners.parameters('NONE', call)).value).toBeNull();
     const unknown = { company: '33683111000280', power: 'sign_credit_contract' };
@@ -132,12 +135,12 @@ describe('a fault of a partner is a failure with its reason, never an answer', (
     expect((await failure(elsewhere.powers(unknown, call))).reason).toBe('rejected');
   });
 
-  it('nobody listening', async () => {
+  it('reports a connection failure if nothing is listening', async () => {
     const { partners } = open({ baseUrl: `http://127.0.0.1:${await freePort()}` });
     expect((await failure(partners.powers(joint, call))).reason).toBe('connection');
   });
 
-  it('a Retry-After is passed on', async () => {
+  it("passes a partner's Retry-After on to the caller", async () => {
     const { partners } = open();
     sandbox.faults.add({ partner: 'powers', kind: 'throttle', retryAfterSeconds: 7 });
     expect((await failure(partners.powers(joint, call))).retryAfterMs).toBe(7_000);
@@ -145,7 +148,7 @@ describe('a fault of a partner is a failure with its reason, never an answer', (
 });
 
 describe('retries', () => {
-  it('carry a call over a partner that fails twice and recovers', async () => {
+  it('succeeds if a partner fails twice and then recovers', async () => {
     const { partners, metrics } = open();
     sandbox.faults.add({ partner: 'powers', kind: 'error', times: 2 });
     expect((await partners.powers(joint, call)).value.representatives).toHaveLength(3);
@@ -153,7 +156,7 @@ describe('retries', () => {
     expect(await metrics.metrics()).toContain('lastro_partner_retries_total{partner="powers"} 2');
   });
 
-  it('send one message when the answer to the first request is lost', async () => {
+  it('sends a notification only once if the first response is lost', async () => {
     const { partners } = open();
     const recipient = { document: '1', name: 'Ana', email: 'ana@a.example', phone: null };
     const message = {
@@ -174,8 +177,8 @@ describe('retries', () => {
   });
 });
 
-describe('the breaker', () => {
-  it('opens after failures in a row, asks nobody, and closes by itself when the partner is well', async () => {
+describe('circuit breaker', () => {
+  it('opens the breaker after consecutive failures, sends no requests, and closes it when the partner recovers', async () => {
     const halfOpenAfterMs = 60_000;
     const { partners, metrics, states } = open({
       resilience: { retries: 0, breakAfter: 5, halfOpenAfterMs },
@@ -210,7 +213,7 @@ describe('the breaker', () => {
     expect((await partners.powers(joint, call)).value.representatives).toHaveLength(3);
   });
 
-  it('is not moved by one company whose record is wrong, nor by a mistake of ours', async () => {
+  it("keeps the breaker closed for one company's malformed record or for a rejected request", async () => {
     const { partners } = open({ resilience: { breakAfter: 2 } });
     sandbox.faults.add({ partner: 'powers', kind: 'wrong_shape', company: joint.company });
     for (let attempt = 0; attempt < 4; attempt++) {
@@ -222,7 +225,7 @@ describe('the breaker', () => {
     expect(misplaced.states().powers).toBe('closed');
   });
 
-  it('stays open when the caller of the test call gives up, who waits no longer', async () => {
+  it('does not close the breaker if the caller aborts the half-open trial call', async () => {
     const { partners } = open({ resilience: { retries: 0, breakAfter: 1, halfOpenAfterMs: 20 } });
     sandbox.faults.add({ partner: 'powers', kind: 'error', times: 1 });
     expect((await failure(partners.powers(joint, call))).reason).toBe('server_error');
@@ -234,8 +237,8 @@ describe('the breaker', () => {
   });
 });
 
-describe('a caller', () => {
-  it('who gives up gets the own reason', async () => {
+describe('cancellation and overload', () => {
+  it("rejects an aborted call with the caller's abort reason", async () => {
     const { partners } = open();
     sandbox.faults.add({ partner: 'powers', kind: 'timeout' });
     const controller = new AbortController();
@@ -245,7 +248,7 @@ describe('a caller', () => {
     await expect(work).rejects.toThrow('shutting down');
   });
 
-  it('beyond the queue is refused, so that a slow partner does not fill the process', async () => {
+  it('rejects calls beyond the queue limit, so that a slow partner cannot exhaust the process', async () => {
     const { partners } = open({ resilience: { concurrency: 1, queue: 1 } });
     sandbox.faults.add({ partner: 'powers', kind: 'latency', ms: 100 });
     const outcomes = await Promise.allSettled([1, 2, 3].map(() => partners.powers(joint, call)));
@@ -254,8 +257,8 @@ describe('a caller', () => {
   });
 });
 
-describe('a partner that hangs', () => {
-  it('takes nothing from the others', async () => {
+describe('partner isolation', () => {
+  it('keeps serving other partners while one partner hangs', async () => {
     const { partners } = open({ resilience: { concurrency: 2, breakAfter: 100 } });
     sandbox.faults.add({ partner: 'powers', kind: 'timeout' });
     const controller = new AbortController();
@@ -271,8 +274,8 @@ describe('a partner that hangs', () => {
   });
 });
 
-describe('what is cached', () => {
-  it('parameters, domains and people: one request for many callers', async () => {
+describe('partner response cache', () => {
+  it('serves parameters, domains and people to many callers with one request each', async () => {
     const { partners } = open();
     sandbox.faults.add({ partner: '*', kind: 'latency', ms: 20 });
     const areas = await Promise.all(Array.from({ length: 50 }, () => partners.parameters('CRD01', call)));
@@ -285,7 +288,7 @@ describe('what is cached', () => {
     expect([requests('parameters'), requests('people'), requests('domains')]).toEqual([1, 1, 1]);
   });
 
-  it('powers and registry: never', async () => {
+  it('never caches powers or registry responses', async () => {
     const { partners } = open();
     const registry = { company: joint.company, documents: ['90000000094'] };
     for (let time = 0; time < 2; time++) {
@@ -296,7 +299,7 @@ describe('what is cached', () => {
     expect(sandbox.calls.snapshot(joint.company).company).toMatchObject({ powers: 2, registry: 2 });
   });
 
-  it('evidence is read again without asking, through the same reader', async () => {
+  it('parses recorded evidence again without calling the partner', async () => {
     const { partners, metrics } = open();
     const answer = await partners.powers(joint, call);
     const contacts = await partners.people(['90000000094'], call);

@@ -7,12 +7,12 @@ import { generateCompanies } from './generated-companies.ts';
 const { companies, people } = generateCompanies(7, 300);
 
 describe('generated companies', () => {
-  it('are the same for the same seed', () => {
+  it('generates the same companies for the same seed', () => {
     expect(generateCompanies(7, 50)).toEqual(generateCompanies(7, 50));
     expect(generateCompanies(8, 50)).not.toEqual(generateCompanies(7, 50));
   });
 
-  it('have valid documents of their own, a third of the CNPJs with letters', () => {
+  it('generates valid, unique documents, with letters in about a third of the CNPJs', () => {
     expect(companies.filter((company) => !cnpj.isValid(company.cnpj))).toEqual([]);
     expect(people.filter((person) => !cpf.isValid(person.cpf))).toEqual([]);
     const demos = [...demoCompanies().values()];
@@ -25,7 +25,7 @@ describe('generated companies', () => {
     expect(lettered).toBeLessThan(150);
   });
 
-  it('tell their powers in a form that can be read', () => {
+  it('generates powers that the partner adapter can parse', () => {
     const power = 'sign_credit_contract';
     const read = companies.map((company) =>
       readPowers(
@@ -48,7 +48,7 @@ describe('generated companies', () => {
     ).toBe(true);
   });
 
-  it('share some people', () => {
+  it('lets some people represent several companies', () => {
     const seats = companies.reduce((sum, { representantes }) => sum + representantes.length, 0);
     expect(seats).toBeGreaterThan(people.length * 1.05);
   });

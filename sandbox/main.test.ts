@@ -28,8 +28,8 @@ const start = async (...args: string[]) => {
   return { child, ready, ended, errors: () => errors };
 };
 
-describe('the sandbox as a process', () => {
-  it('tells its addresses, answers, and ends on SIGTERM', async () => {
+describe('sandbox process', () => {
+  it('reports its addresses, serves requests and exits on SIGTERM', async () => {
     const { child, ready, ended, errors } = await start('--port', '0', '--companies', '10');
     const areas = await fetch(`${ready?.url}/parametrizador/v1/areas/CRD01`);
     expect(areas.status).toBe(200);
@@ -39,7 +39,7 @@ describe('the sandbox as a process', () => {
     expect(errors()).toBe('');
   });
 
-  it('ends when its parent is gone', async () => {
+  it('exits when its parent process disconnects', async () => {
     const { child } = await start('--port', '0', '--companies', '0');
     // Not 'close': Node does not emit it for a child whose channel was closed from here.
     const gone = new Promise((resolve) => child.once('exit', resolve));
@@ -47,7 +47,7 @@ describe('the sandbox as a process', () => {
     expect(await gone).toBe(0);
   });
 
-  it('says in one line why it can not start', async () => {
+  it('prints a one-line error if it cannot start', async () => {
     const { ready, ended, errors } = await start('--port', '0', '--host', '0.0.0.0');
     expect(ready).toBeUndefined();
     expect(await ended).toBe(1);

@@ -8,22 +8,22 @@ const plain = (value: unknown): string =>
     each instanceof Uint8Array ? Buffer.from(each).toString('base64') : each,
   );
 
-describe('orders of the sandbox', () => {
+describe('sandbox orders', () => {
   const orders = Array.from({ length: 3_000 }, (_, at) => sandboxOrder(at, { count: 3_000, until }));
 
-  it('are the same for the same arguments, others for another seed', () => {
+  it('generates the same order for the same arguments, and another for another seed', () => {
     expect(plain(sandboxOrder(7, { count: 3_000, until }))).toBe(plain(orders[7]));
     expect(plain(sandboxOrder(7, { count: 3_000, until, seed: 2 }))).not.toBe(plain(orders[7]));
   });
 
-  it('cover three years, and have ids of their own', () => {
+  it('generates orders with unique ids across three years', () => {
     const created = orders.map((order) => String(order.data_criacao?.S)).sort();
     expect(created[0]?.slice(0, 4)).toBe('2023');
     expect(created.at(-1)?.slice(0, 4)).toBe('2025');
     expect(new Set(orders.map((order) => order.ordem_id?.S)).size).toBe(3_000);
   });
 
-  it('have every type of DynamoDB, open ones, and ones without a version', () => {
+  it('includes every DynamoDB type, open orders and orders without a version', () => {
     const text = plain(orders);
     for (const type of ['S', 'N', 'B', 'BOOL', 'NULL', 'L', 'M', 'SS', 'NS', 'BS'])
       expect(text).toContain(`{"${type}":`);
@@ -37,7 +37,7 @@ describe('orders of the sandbox', () => {
   });
 });
 
-describe('the stand-in', () => {
+describe('DynamoDB stand-in', () => {
   let standIn: OrdersStandIn;
   beforeAll(async () => {
     standIn = await startOrdersTable();
@@ -62,7 +62,7 @@ describe('the stand-in', () => {
     return { status: answer.status, body: (await answer.json()) as Record<string, unknown> };
   };
 
-  it('compares lists and maps in conditions by value, as DynamoDB does, and says no as dynalite does', async () => {
+  it('compares lists and maps by value in conditions, and rejects a mismatch with ConditionalCheckFailedException', async () => {
     const order = sandboxOrder(1, { count: 10, until });
     await standIn.load([order]);
     const Key = { ordem_id: order.ordem_id };

@@ -44,8 +44,8 @@ const verify = async (token: string, issuer: string) => {
   return jwtVerify(token, keys, { issuer: discovery.issuer, audience: 'lastro', typ: 'at+jwt' });
 };
 
-describe('the issuer', () => {
-  it('gives tokens that its discovery document and keys prove', async () => {
+describe('sandbox token issuer', () => {
+  it('issues tokens that verify against its discovery document and keys', async () => {
     const minted = await mintToken({
       issuer: sandbox.issuer,
       area: 'CRD01',
@@ -63,7 +63,7 @@ describe('the issuer', () => {
     expect(minted).toMatchObject({ client: 'area-CRD01', expiresIn: 28_800 });
   });
 
-  it('keeps its keys in the home folder, for its owner only, so that a token outlives a restart', async () => {
+  it('stores its keys in an owner-only file, so that tokens survive a restart', async () => {
     const { token } = await mintToken({ issuer: sandbox.issuer, area: 'CRD01', scope: 'orders:read' });
     const port = Number(new URL(sandbox.url).port);
     await sandbox.close();
@@ -72,13 +72,16 @@ describe('the issuer', () => {
     expect((await stat(join(home, 'sandbox-issuer.json'))).mode & 0o777).toBe(0o600);
   });
 
-  it.each([...staffScopes])('gives %s to whom it belongs', async (scope) => {
-    const minted = await mintToken({ issuer: sandbox.issuer, area: 'CRD02', scope });
-    const owner = areaScopes.includes(scope) ? 'area' : 'staff';
-    expect(minted).toMatchObject({ client: `${owner}-CRD02`, scope });
-  });
+  it.each([...staffScopes])(
+    'issues the scope %s through the least privileged client that has it',
+    async (scope) => {
+      const minted = await mintToken({ issuer: sandbox.issuer, area: 'CRD02', scope });
+      const owner = areaScopes.includes(scope) ? 'area' : 'staff';
+      expect(minted).toMatchObject({ client: `${owner}-CRD02`, scope });
+    },
+  );
 
-  it('gives an area no rights of the back office', async () => {
+  it("denies staff scopes to an area's system client", async () => {
     const response = await fetch(`${sandbox.issuer}/token`, {
       method: 'POST',
       headers: { authorization: `Basic ${btoa('area-CRD01:sandbox-area-CRD01')}` },
@@ -88,7 +91,7 @@ describe('the issuer', () => {
     expect(await response.json()).toMatchObject({ error: 'invalid_scope', scope: 'admin' });
   });
 
-  it('refuses areas and scopes that do not exist', async () => {
+  it('rejects unknown areas and scopes', async () => {
     const mint = (area: string, scope: string) => mintToken({ issuer: sandbox.issuer, area, scope });
     await expect(mint('XXX99', 'orders:read')).rejects.toThrow(
       'unknown area XXX99; use a sandbox area (CRD01, ',
@@ -100,7 +103,7 @@ describe('the issuer', () => {
     await expect(nobody).rejects.toThrow('npx lastro up');
   });
 
-  it('says nothing on the console', async () => {
+  it('issues tokens without writing to standard error', async () => {
     const write = vi.spyOn(process.stderr, 'write');
     const other = await startSandbox({ port: 0, home, companies: 0 });
     await mintToken({ issuer: other.issuer, area: 'CRD01', scope: 'orders:read' });
@@ -111,8 +114,8 @@ describe('the issuer', () => {
   });
 });
 
-describe('the controls', () => {
-  it('list cases and at least a thousand companies', async () => {
+describe('sandbox control API', () => {
+  it('lists the cases and at least a thousand companies', async () => {
     expect((await ask('GET', '/sandbox/cases')).body).toEqual(sandboxCases());
     expect((await ask('GET', '/sandbox/cases/undetermined')).body).toEqual(undeterminedCases());
     const { body: companies } = await ask('GET', '/sandbox/companies');
@@ -122,7 +125,7 @@ describe('the controls', () => {
     expect((await ask('GET', '/sandbox/companies/nobody')).status).toBe(404);
   });
 
-  it('switch faults on and off', async () => {
+  it('adds and removes injected faults', async () => {
     const added = await ask('POST', '/sandbox/faults', {
       partner: 'domains',
       kind: 'error',
@@ -143,13 +146,13 @@ describe('the controls', () => {
     expect(wrong).toMatchObject({ status: 422, body: { error: expect.stringContaining('partner') } });
   });
 
-  it('spoil one request by its header', async () => {
+  it('injects a fault into one request through the X-Sandbox-Fault header', async () => {
     const spoiled = await ask('GET', '/dominios/v1/dominios', undefined, { 'x-sandbox-fault': 'throttle' });
     expect(spoiled.status).toBe(429);
     expect((await ask('GET', '/dominios/v1/dominios')).status).toBe(200);
   });
 
-  it('count what was asked, by partner and company', async () => {
+  it('counts requests by partner and company', async () => {
     const question = { cnpj: '12ABC34501DE35', poder: 'sign_credit_contract' };
     await ask('POST', '/poderes/v1/consultas', question);
     await ask('GET', '/poderes/v1/saude');
@@ -160,7 +163,7 @@ describe('the controls', () => {
     expect((await ask('GET', '/sandbox/calls')).body.partners.powers.requests).toBe(0);
   });
 
-  it('keep notifications, one for each key', async () => {
+  it('stores one notification per idempotency key', async () => {
     const send = (key: string, text: string) =>
       ask('POST', '/notificacoes/v1/notificacoes', { text }, { 'idempotency-key': key });
     expect([
@@ -182,7 +185,7 @@ describe('the controls', () => {
     expect((await ask('POST', '/notificacoes/v1/notificacoes', {})).status).toBe(400);
   });
 
-  it('receive webhooks, and fail as often as the caller wishes', async () => {
+  it('receives webhooks, and fails the requested number of times', async () => {
     const path = '/sandbox/webhooks/area-1';
     const sent = { 'webhook-id': 'msg_1' };
     expect((await ask('POST', `${path}?status=503&times=1`, 'hello', sent)).status).toBe(503);
@@ -196,19 +199,19 @@ describe('the controls', () => {
     expect((await ask('GET', path)).body).toEqual([]);
   });
 
-  it('answer 404 for anything else', async () => {
+  it('responds with 404 to unknown paths', async () => {
     expect((await ask('GET', '/nowhere')).status).toBe(404);
     expect((await ask('GET', '/poderes/v2/consultas')).status).toBe(404);
   });
 });
 
-describe('the address', () => {
-  it('is of this machine only', async () => {
+describe('sandbox listen address', () => {
+  it('refuses to listen on a non-loopback address', async () => {
     const open = startSandbox({ port: 0, host: '0.0.0.0', home, companies: 0 });
     await expect(open).rejects.toThrow('must listen on a loopback address');
   });
 
-  it('must be free', async () => {
+  it('fails to start if the port is in use', async () => {
     const taken = startSandbox({ port: Number(new URL(sandbox.url).port), home, companies: 0 });
     await expect(taken).rejects.toMatchObject({ code: 'EADDRINUSE' });
   });

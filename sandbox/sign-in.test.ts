@@ -83,8 +83,8 @@ const exchange = async (code: string, change: Record<string, string> = {}) => {
   };
 };
 
-describe('signing in at the sandbox', () => {
-  it.each(demoPeople)('gives $id a token with what is theirs, and nothing else', async (person) => {
+describe('sandbox sign-in', () => {
+  it.each(demoPeople)('gives $id a token with exactly their scopes, areas and customers', async (person) => {
     const back = await signIn(person.id);
     expect(back.searchParams.get('state')).toBe('the-state');
     const { status, body, cors } = await exchange(back.searchParams.get('code') ?? '');
@@ -103,7 +103,7 @@ describe('signing in at the sandbox', () => {
     expect(decodeJwt(body.id_token)).toMatchObject({ nonce: 'the-nonce', name: person.name, aud: 'portal' });
   });
 
-  it('shows who may sign in, and takes nobody else', async () => {
+  it('lists the demo users and rejects anyone else', async () => {
     const go = browser();
     const { to: choice } = await go(asked());
     const page = await go(choice);
@@ -111,14 +111,14 @@ describe('signing in at the sandbox', () => {
     expect(await go(choice, { person: 'mallory' })).toMatchObject({ status: 422 });
   });
 
-  it('does not ask again within a session, until it has ended', async () => {
+  it('skips the sign-in page while a session is active', async () => {
     const go = browser();
     await signIn('ana.operadora', go);
     const again = await go(asked());
     expect(again.to).toContain(`${callback}?code=`);
   });
 
-  it('refuses a wrong verifier, a code used twice, and an address that is not the portal on this machine', async () => {
+  it('rejects a wrong verifier, a reused code, and a redirect URI other than the local portal', async () => {
     const code = (await signIn('ana.operadora')).searchParams.get('code') ?? '';
     expect(await exchange(code, { code_verifier: 'x'.repeat(43) })).toMatchObject({ status: 400 });
     const second = (await signIn('ana.operadora')).searchParams.get('code') ?? '';
@@ -132,12 +132,12 @@ describe('signing in at the sandbox', () => {
       expect(await browser()(asked({ redirect_uri }))).toMatchObject({ status: 400, to: '' });
   });
 
-  it('needs PKCE', async () => {
+  it('requires PKCE for sign-in', async () => {
     const { to } = await browser()(asked({ code_challenge: '', code_challenge_method: '' }));
     expect(new URL(to).searchParams.get('error')).toBe('invalid_request');
   });
 
-  it('says what to do where the choice comes too late', async () => {
+  it('tells the user to return to the portal if the sign-in request has expired', async () => {
     const answer = await browser()('/oidc/interaction/gone', { person: 'ana.operadora' });
     expect(answer).toMatchObject({ status: 400 });
     expect(answer.text).toContain('volte ao portal');

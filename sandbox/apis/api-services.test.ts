@@ -38,7 +38,7 @@ const ptax = (from: string, to: string, more = ''): string =>
   `?@dataInicial='${from}'&@dataFinalCotacao='${to}'&$format=json${more}`;
 
 describe('SGS', () => {
-  it('gives Brazilian days and values as text', async () => {
+  it('returns dd/mm/yyyy dates and values as strings', async () => {
     expect((await ask(sgs(11, '02/01/2020', '05/01/2020'))).text).toBe(
       '[{"data":"02/01/2020","valor":"0.017089"},{"data":"03/01/2020","valor":"0.017089"}]',
     );
@@ -47,7 +47,7 @@ describe('SGS', () => {
     ]);
   });
 
-  it('answers days without values with 404, and more than ten years of a daily series with 406', async () => {
+  it('responds with 404 to a range without values, and with 406 to over ten years of a daily series', async () => {
     expect(await ask(sgs(11, '04/01/2020', '05/01/2020'))).toEqual({
       status: 404,
       text: '{"erro":{"statusCode":404,"detail":"Value(s) not found"}}',
@@ -59,7 +59,7 @@ describe('SGS', () => {
     expect((await ask(sgs(11, '2020-01-01', '02/01/2020'))).status).toBe(400);
   });
 
-  it('ends at the present day, and gives at most twenty of the last values', async () => {
+  it('ends a series at the current day, and returns at most the last twenty values', async () => {
     expect((await rows(sgs(11, '20/11/2026', '31/12/2026'))).at(-1)?.data).toBe('25/11/2026');
     expect((await rows(sgs(433, '01/08/2026', '31/12/2026'))).map(({ data }) => data)).toEqual([
       '01/08/2026',
@@ -70,7 +70,7 @@ describe('SGS', () => {
     expect((await ask('/sgs/dados/serie/bcdata.sgs.11/dados/ultimos/21')).status).toBe(400);
   });
 
-  it('restates and takes back what it is told to', async () => {
+  it('restates or withdraws a value when a change is registered', async () => {
     sandbox.changes.add({ api: 'sgs', key: '11/2020-01-02', value: '0.018000' });
     sandbox.changes.add({ api: 'sgs', key: '11/2020-01-03', value: null });
     expect(await rows(sgs(11, '02/01/2020', '06/01/2020'))).toEqual([
@@ -84,7 +84,7 @@ describe('PTAX', () => {
   const context =
     'https://was-p.bcnet.bcb.gov.br/olinda/servico/PTAX/versao/v1/odata$metadata#_CotacaoDolarPeriodo';
 
-  it('answers as the service did: two quotes 27 ms apart, none on a weekend, one that came days later', async () => {
+  it('reproduces recorded quirks: two quotes 27 ms apart, none on a weekend, one published days late', async () => {
     expect((await ask(ptax('04-23-2025', '04-23-2025'))).text).toBe(
       `{"@odata.context":"${context}","value":[{"cotacaoCompra":5.68740,"cotacaoVenda":5.68800,"dataHoraCotacao":"2025-04-23 13:06:30.416"},{"cotacaoCompra":5.68740,"cotacaoVenda":5.68800,"dataHoraCotacao":"2025-04-23 13:06:30.443"}]}`,
     );
@@ -95,7 +95,7 @@ describe('PTAX', () => {
     expect((await ask(ptax('11-28-1984', '11-28-1984'))).text).toContain('"1984-12-03 11:29:00.0"');
   });
 
-  it('takes OData options, and cuts zeros where columns are chosen', async () => {
+  it('supports OData options, and drops trailing zeros when $select is used', async () => {
     const week = ['09-26-2026', '10-03-2026'] as const;
     expect((await ask(ptax(...week, '&$select=cotacaoVenda,dataHoraCotacao&$top=1&$skip=3'))).text).toBe(
       `{"@odata.context":"${context}(cotacaoVenda,dataHoraCotacao)","value":[{"cotacaoVenda":5.2079,"dataHoraCotacao":"2026-10-01 13:10:35.4469"}]}`,
@@ -108,7 +108,7 @@ describe('PTAX', () => {
     expect((await ask(ptax('2026-09-26', '10-03-2026'))).status).toBe(400);
   });
 
-  it('writes fractions of one to six digits', async () => {
+  it('writes timestamps with one to six fractional digits', async () => {
     const { value } = JSON.parse((await ask(ptax('01-01-2022', '12-31-2022'))).text) as {
       value: { dataHoraCotacao: string }[];
     };
@@ -119,7 +119,7 @@ describe('PTAX', () => {
 });
 
 describe('IBGE and BrasilAPI', () => {
-  it('list municipalities with their states, the newest without a microrregião', async () => {
+  it('lists municipalities with their states, the newest without a microrregião', async () => {
     const all = await rows('/ibge/api/v1/localidades/municipios');
     expect(all).toHaveLength(5_571);
     expect(all[0]).toMatchObject({
@@ -139,7 +139,7 @@ describe('IBGE and BrasilAPI', () => {
     expect(await rows('/ibge/api/v1/localidades/estados/DF/municipios')).toEqual([]);
   });
 
-  it('list holidays and banks', async () => {
+  it('lists holidays and banks', async () => {
     const days = await rows('/brasilapi/api/feriados/v1/2024');
     expect(days).toHaveLength(14);
     expect(days[1]).toEqual({ date: '2024-02-12', name: 'Carnaval', type: 'national' });
@@ -152,7 +152,7 @@ describe('IBGE and BrasilAPI', () => {
     expect((await ask('/brasilapi/api/banks/v1/999')).status).toBe(404);
   });
 
-  it('computes movable days', () => {
+  it('computes movable holidays', () => {
     expect([2000, 2019, 2024, 2025, 2038].map(easter)).toEqual([
       '2000-04-23',
       '2019-04-21',
@@ -164,7 +164,7 @@ describe('IBGE and BrasilAPI', () => {
   });
 });
 
-describe('faults of the APIs', () => {
+describe('fault injection in the public APIs', () => {
   const path = sgs(11, '02/01/2020', '02/01/2020');
   const spoiled = async (fault: Omit<FaultInput, 'partner'>, of: string = path) => {
     sandbox.faults.add({ partner: 'sgs', ...fault });
@@ -176,7 +176,7 @@ describe('faults of the APIs', () => {
     }
   };
 
-  it('change a type, drop a field, add one, and say success with nothing', async () => {
+  it('changes a type, drops a field, adds a field or returns an empty success', async () => {
     expect((await spoiled({ kind: 'type_change' })).text).toBe('[{"data":"02/01/2020","valor":0.017089}]');
     expect((await spoiled({ kind: 'dropped_field', field: 'data' })).text).toBe('[{"valor":"0.017089"}]');
     expect((await spoiled({ kind: 'added_field', field: 'fonte' })).text).toBe(
@@ -190,14 +190,14 @@ describe('faults of the APIs', () => {
     expect((await spoiled({ kind: 'empty' }, quote)).text).toContain('"value":[]');
   });
 
-  it('throttle, fail, answer HTML and cut', async () => {
+  it('throttles, fails, returns HTML or truncates the response', async () => {
     expect((await spoiled({ kind: 'throttle' })).status).toBe(429);
     expect((await spoiled({ kind: 'error', status: 500 })).status).toBe(500);
     expect((await spoiled({ kind: 'html' })).text).toContain('<html>');
     await expect(spoiled({ kind: 'cut' })).rejects.toThrow();
   });
 
-  it('are counted, and reach no other API', async () => {
+  it('counts injected faults, and applies them only to the named API', async () => {
     sandbox.faults.add({ partner: 'sgs', kind: 'error', times: 1 });
     expect((await ask('/brasilapi/api/banks/v1')).status).toBe(200);
     expect((await ask(path)).status).toBe(503);
@@ -205,7 +205,7 @@ describe('faults of the APIs', () => {
     expect(sandbox.calls.snapshot().partners.sgs).toEqual({ requests: 2, health: 0, spoiled: 1 });
   });
 
-  it('and changes are steered over HTTP', async () => {
+  it('adds and clears data changes over HTTP', async () => {
     const post = (body: unknown): Promise<Response> =>
       fetch(`${sandbox.url}/sandbox/changes`, { method: 'POST', body: JSON.stringify(body) });
     expect((await post({ api: 'sgs', key: '11/2020-01-02', value: '1.5' })).status).toBe(201);

@@ -5,7 +5,7 @@ import { consorcioScript } from './script.ts';
 const scriptOf = async (parcelas: number): Promise<string> =>
   (await Array.fromAsync(consorcioScript({ parcelas, seed: 1 }))).join('');
 
-it('makes exactly as many instalments as one asks for, always the same', async () => {
+it('generates exactly the requested number of instalments, deterministically', async () => {
   const script = await scriptOf(minInstalments + 1_000);
   const instalments = script
     .split('GO\n')
@@ -15,7 +15,7 @@ it('makes exactly as many instalments as one asks for, always the same', async (
   expect(await scriptOf(minInstalments + 1_000)).toBe(script);
 });
 
-it('keeps what SQL Server alone can say: its literals, and the numbers that it gives itself', async () => {
+it('writes SQL Server literals and leaves identity columns to the server', async () => {
   const rows = (await scriptOf(minInstalments)).split('\n');
   expect(rows).toContain('INSERT INTO dbo.Bem (Descricao, Preco, AtualizadoEm, Ficha, Foto) VALUES');
   const [flat, photograph] = [

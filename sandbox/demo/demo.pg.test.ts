@@ -20,7 +20,7 @@ const demo = async (more: NodeJS.ProcessEnv = {}) => {
   return JSON.parse((await runCommand(register, args, { pool: desk.db, env })).stdout);
 };
 
-it('places past and current orders in several states, once', async () => {
+it('places past and current demo orders in several states, and adds none on a second run', async () => {
   expect((await demo()).parts).toEqual([{ part: 'orders', made: expect.stringContaining('12 today') }]);
   const count = async () =>
     (
@@ -36,6 +36,6 @@ it('places past and current orders in several states, once', async () => {
   expect(await count()).toEqual(first);
 });
 
-it('refuses an installation that has real partners', async () => {
+it('refuses to add demo data to an installation with real partners', async () => {
   await expect(demo({ PARTNERS_URL: desk.sandbox.url })).rejects.toThrow('PARTNERS_URL is set');
 });

@@ -50,13 +50,13 @@ const texts = (items: readonly Item[]): string[] => items.map(canonicalItem).sor
 
 /** Contract tests for the behaviour that the archive needs from any `OrdersTable`. */
 export const portSuite = (open: () => PortSetup): void => {
-  it('gives back every type as it was put', async () => {
+  it('returns every attribute type as it was written', async () => {
     const { table, set } = open();
     await set(everyType('tipos'));
     expect(texts((await table.get(['tipos', 'absent'])).items)).toEqual(texts([everyType('tipos')]));
   });
 
-  it('removes an order only while every attribute is as it was', async () => {
+  it('removes an order only if every attribute is unchanged', async () => {
     const { table, set } = open();
     const item = everyType('condicao');
     const changes: Item[] = [
@@ -98,7 +98,7 @@ export const portSuite = (open: () => PortSetup): void => {
     });
   });
 
-  it('removes an order without a version by its content, and an order of 400 KB', async () => {
+  it('conditionally removes an order without a version, and an order of 400 KB', async () => {
     const { table, set } = open();
     for (const item of [
       without(everyType('velha'), 'versao'),
@@ -113,7 +113,7 @@ export const portSuite = (open: () => PortSetup): void => {
     }
   });
 
-  it('puts an order only where none of its id is', async () => {
+  it('puts an order only if its id is not in use', async () => {
     const { table } = open();
     expect(await table.put(everyType('posta'))).toMatchObject({ outcome: 'put' });
     const taken = await table.put(order('posta'));
@@ -155,7 +155,7 @@ export const portSuite = (open: () => PortSetup): void => {
     );
   });
 
-  it('goes on with a scan where another stopped', async () => {
+  it('resumes a scan from a saved position', async () => {
     const { table } = open();
     const ids = new Set<string>();
     let from: PagePosition | undefined;

@@ -52,8 +52,8 @@ const assembleThrough = (orderKey: string, crashes: readonly string[]): Promise<
     crashes,
   );
 
-describe('an order whose job is cut off anywhere', () => {
-  it('is decided once, with one message, and its people are notified once', async () => {
+describe('order jobs interrupted at failpoints', () => {
+  it('decides an interrupted order once, with one message and one notification per person', async () => {
     const expected = new Map<string, Ends>();
     const scenario = fc.record({
       which: fc.nat(decidable.length - 1),
@@ -81,7 +81,7 @@ describe('an order whose job is cut off anywhere', () => {
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
   }, 600_000);
 
-  it('continues from evidence: a partner whose answer was kept is not asked again', async () => {
+  it('resumes from stored evidence without querying the partner again', async () => {
     const joint = decidable[0];
     if (!joint) throw new Error('no case');
     const { orderKey } = await desk.place(joint.request);

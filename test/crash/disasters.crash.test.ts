@@ -29,8 +29,8 @@ const readSteadily = (desk: Desk): { seen: Set<string> } => {
   return { seen };
 };
 
-describe('a database that is lost with its disk', () => {
-  it(`${disasters} times under load costs no acknowledged order, no message and no row of the audit`, async () => {
+describe('loss of the database and its disk', () => {
+  it(`loses no acknowledged order, message or audit row in ${disasters} database losses under load`, async () => {
     const doomed = await openDoomedDesk();
     const { desk } = doomed;
     const expected = new Map<string, Ends>();
@@ -72,7 +72,7 @@ describe('a database that is lost with its disk', () => {
     );
   });
 
-  it('is restored to the time that is wanted', async () => {
+  it('restores the database to a requested point in time', async () => {
     const doomed = await openDoomedDesk();
     const { desk } = doomed;
     try {

@@ -5,8 +5,8 @@ import { startService } from '../services/service-process.ts';
 import { type Ends, expectFinalizedOnce, untilFinalized } from './invariants.ts';
 import { openProxiedDesk, placeSteadily } from './lost-machines.ts';
 
-describe('a database on the other side of a network', () => {
-  it('that is lost, cut off and lost again under load costs no order, and none is there twice', async () => {
+describe('database network failures', () => {
+  it('loses and duplicates no order when the database repeatedly becomes unreachable under load', async () => {
     const { desk, proxy } = await openProxiedDesk();
     const env = {
       DATABASE_URL: desk.databaseUrl,
@@ -44,7 +44,7 @@ describe('a database on the other side of a network', () => {
     }
   });
 
-  it('that is lost keeps no worker and no API from ending within 30 seconds of SIGTERM', async () => {
+  it('stops the worker and the API within 30 seconds of SIGTERM while the database is unreachable', async () => {
     const { desk, proxy } = await openProxiedDesk({ worker: false });
     const env = {
       DATABASE_URL: desk.databaseUrl,

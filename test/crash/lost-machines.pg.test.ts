@@ -7,7 +7,7 @@ import { startWorkerProcess } from './workers.ts';
 
 // orders.crash.test.ts kills workers at every failpoint, and lost-machines.crash.test.ts loses the database
 // under load.
-it('every order is decided once, by whoever takes over, when a worker is killed and when the machine of the database is lost', async () => {
+it('decides every order exactly once after a worker is killed and the database host is lost', async () => {
   const { desk, proxy } = await openProxiedDesk({ worker: false });
   try {
     const expected = new Map<string, Ends>();

@@ -19,8 +19,8 @@ afterEach(async () => {
   desk = undefined;
 });
 
-describe('200 orders', () => {
-  it('survive workers that are killed at each named point, three times each', async () => {
+describe('orders under crashes', () => {
+  it('decides 200 orders once while workers are killed three times at each failpoint', async () => {
     desk = await openDesk({ worker: false });
     const expected = new Map<string, Ends>();
     await placeMany(desk, 200, expected);
@@ -45,7 +45,7 @@ describe('200 orders', () => {
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
   });
 
-  it('of a worker that is killed for good are taken over within 20 seconds', async () => {
+  it("takes over a killed worker's orders within 20 seconds", async () => {
     desk = await openDesk({ worker: false });
     const expected = new Map<string, Ends>();
     const slow = desk.sandbox.faults.add({ partner: '*', kind: 'latency', ms: 400 });
@@ -64,7 +64,7 @@ describe('200 orders', () => {
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
   });
 
-  it('wait for a partner that is down for a minute, and then finish by themselves', async () => {
+  it('finishes orders automatically after a one-minute partner outage', async () => {
     desk = await openDesk();
     const expected = new Map<string, Ends>();
     const { id } = desk.sandbox.faults.add({ partner: 'powers', kind: 'outage' });
@@ -81,7 +81,7 @@ describe('200 orders', () => {
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
   });
 
-  it('outlive the database, killed in the middle and started again', async () => {
+  it('decides every order once when the database is killed and restarted', async () => {
     const home = await mkdtemp(join(tmpdir(), 'lastro-crash-'));
     const server = await startEmbeddedPostgres({ home });
     const pool = openPool({ url: server.url });

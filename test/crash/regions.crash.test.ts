@@ -18,7 +18,7 @@ import { placeSteadily } from './lost-machines.ts';
 const orderCount = (answers: readonly number[]) => async (): Promise<true | undefined> =>
   answers.length > 30 || undefined;
 
-it('of two regions one takes orders at any time, and none is decided twice when the first is cut off', async () => {
+it('only one region accepts orders at a time, and no order is decided twice when the primary is cut off', async () => {
   await using opened = new AsyncDisposableStack();
   const root = await mkdtemp(join(tmpdir(), 'lastro-regions-'));
   opened.defer(() => rm(root, { recursive: true, force: true }));

@@ -74,8 +74,8 @@ const losingAnswers = (pool: pg.Pool, nth: number): pg.Pool => {
   });
 };
 
-describe('a report whose process is killed anywhere', () => {
-  it('ends once, by whoever takes over, and what can be downloaded is always whole', async () => {
+describe('report crashes', () => {
+  it('finishes each report exactly once after crashes, and never exposes a partial file', async () => {
     const scenario = fc.record({
       crashes: fc.array(fc.constantFrom(...reportFailpoints), { maxLength: 5 }),
       reports: fc.integer({ min: 1, max: 3 }),
@@ -131,7 +131,7 @@ describe('a report whose process is killed anywhere', () => {
     expect(await readdir(fixture.folder)).toEqual([]);
   }, 240_000);
 
-  it('fails cleanly where every process that begins it dies', async () => {
+  it('fails a report cleanly if every process that starts it dies', async () => {
     const id = await fixture.place('unlucky', 'ord-poison', notifyingAll);
     for (let n = 0; n < 3; n++) {
       expect(await runUntil(fixture.deps, 'report-allowed')).toBeDefined();
@@ -154,13 +154,13 @@ const untilAborted = (signal: AbortSignal): Promise<never> =>
     if (signal.aborted) reject(signal.reason as Error);
   });
 
-describe('a report that can not be made', () => {
+describe('report failures', () => {
   const failing = (error: Error): RunDeps => ({
     ...fixture.deps,
     maker: { ...fixture.deps.maker, produce: () => Promise.reject(error) },
   });
 
-  it('for a technical reason is tried three times, then fails, and says no more than that', async () => {
+  it('tries a report three times on technical errors, then fails it without leaking details', async () => {
     const id = await fixture.place('technical', 'ord-1', notifyingAll);
     for (let n = 0; n < 3; n++) {
       await fixture.deps.db.query(
@@ -178,7 +178,7 @@ describe('a report that can not be made', () => {
     await expectEndedOnce(fixture, [id]);
   });
 
-  it('because a row is missing, or the file changed on its way, gives no file', async () => {
+  it('fails a report without a file if its row count, hash or size is wrong', async () => {
     for (const wrong of [{ expectedRows: 11 }, { sha256: '0'.repeat(64) }, { bytes: 1 }]) {
       const id = await fixture.place('short', 'ord-1', notifyingAll);
       const produce: RunDeps['maker']['produce'] = async (input, options) => ({
@@ -201,7 +201,7 @@ describe('a report that can not be made', () => {
     }
   });
 
-  it('because it takes longer than a report may is ended, once', async () => {
+  it('fails a report exactly once if it exceeds the time limit', async () => {
     const id = await fixture.place('slow', 'ord-1', notifyingAll);
     const produce: RunDeps['maker']['produce'] = (_, options) => untilAborted(options.signal);
     const deps = { ...fixture.deps, limits: { ...reportLimits, maxSeconds: 0.05 } };
@@ -215,7 +215,7 @@ describe('a report that can not be made', () => {
   });
 
   it.each(['report-allowed', 'report-uploaded'])(
-    'is put back untried, without a file, when its process is told to stop at %s',
+    'requeues a report without counting the attempt or keeping a file if stopped at %s',
     async (point) => {
       const { deps } = fixture;
       const id = await fixture.place('stopped', 'ord-1', notifyingAll);

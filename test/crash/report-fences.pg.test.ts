@@ -68,8 +68,8 @@ const takenOver = async (point: string, change: Partial<RunDeps> = {}) => {
 
 const untouched = { status_relatorio: 'em_andamento', execucao: '2', tentativas: 2, holder: 'second' };
 
-describe('a process whose report was taken over', () => {
-  it('can not finish it, and takes back what it stored', async () => {
+describe('report fencing after a takeover', () => {
+  it('prevents a stale process from finishing the report, and removes its upload', async () => {
     const { id, slow, second } = await takenOver('report-uploaded');
     await slow.resume();
     expect(await rowOf(id)).toMatchObject({ ...untouched, objeto: null });
@@ -86,7 +86,7 @@ describe('a process whose report was taken over', () => {
   it.each([
     ['fail it for good', new ReportTooLargeError('too many rows')],
     ['put it back for another try', new Error('the disk is full')],
-  ])('can not %s', async (_, error) => {
+  ])('does not let a stale process %s', async (_, error) => {
     const maker = { ...fixture.deps.maker, produce: () => Promise.reject(error) };
     const { id, slow, second } = await takenOver('report-allowed', { maker });
     await slow.resume();
@@ -95,7 +95,7 @@ describe('a process whose report was taken over', () => {
     expect(await rowOf(id)).toMatchObject({ status_relatorio: 'concluido', tentativas: 2 });
   });
 
-  it('can not hold on to it', async () => {
+  it('does not let a stale process renew the lease', async () => {
     const { id, slow, second } = await takenOver('report-allowed');
     const renew = (execution: number) => renewLease(fixture.deps.db, fenceOf({ id, execution }), 60_000);
     expect(await renew(1)).toBe('lost');
@@ -106,7 +106,7 @@ describe('a process whose report was taken over', () => {
     expect(await rowOf(id)).toMatchObject({ objeto: expect.stringMatching(/\/2\.csv$/) });
   });
 
-  it('stops working on it', async () => {
+  it("aborts a stale process's work when it loses the lease", async () => {
     const stopped = Promise.withResolvers<unknown>();
     const produce: RunDeps['maker']['produce'] = (_, options) =>
       new Promise((_resolve, reject) => {

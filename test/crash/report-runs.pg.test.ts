@@ -37,8 +37,8 @@ const endless = async (id: string): Promise<{ run: Run; ended: Promise<unknown> 
   return { run: run ?? expect.unreachable(), ended };
 };
 
-describe('the run of a report', () => {
-  it('says who asked, how far it came and what it said', async () => {
+describe('report runs', () => {
+  it("records a report run's requester, progress and log", async () => {
     const id = await fixture.place('area-CRD01', 'ord-1');
     await runReport(fixture.deps, { signal });
     const [run] = await runsOf(id);
@@ -53,7 +53,7 @@ describe('the run of a report', () => {
     });
   });
 
-  it('that is cancelled cancels the report, once, wherever it is made', async () => {
+  it('cancels the report exactly once when its run is cancelled', async () => {
     const id = await fixture.place('client', 'ord-1');
     const { run, ended } = await endless(id);
     await expect.poll(async () => (await reportOf(id)).progress?.rows, { timeout: 5_000 }).toBe(3);
@@ -68,7 +68,7 @@ describe('the run of a report', () => {
     expect(rows).toEqual([{ quem: 'ana@night' }]);
   });
 
-  it('that is cancelled after its process died is not taken up again', async () => {
+  it('does not resume a cancelled run whose process died', async () => {
     const id = await fixture.place('client', 'ord-1');
     const { run } = await endless(id);
     await cancelRun(fixture.deps.db, run.runId, 'ana@night');
@@ -77,7 +77,7 @@ describe('the run of a report', () => {
     expect(await reportOf(id)).toMatchObject({ status: 'cancelled', execution: 2 });
   });
 
-  it('ends with its report, where that is cancelled', async () => {
+  it('cancels the run when its report is cancelled', async () => {
     const id = await fixture.place('client', 'ord-1');
     const { ended } = await endless(id);
     const principal = { clientId: 'client', subject: 'client', scopes: new Set<string>() };
@@ -89,8 +89,8 @@ describe('the run of a report', () => {
   });
 });
 
-describe('a report that failed', () => {
-  it('is made again under its number, and its end is told again', async () => {
+describe('retry of a failed report', () => {
+  it('regenerates a retried report under the same id, and notifies again', async () => {
     const id = await fixture.place('client', 'ord-1', notifyingAll);
     const failing = { ...fixture.deps, limits: { ...fixture.deps.limits, maxSeconds: 0 } };
     const produce: RunDeps['maker']['produce'] = (_, options) =>
@@ -115,7 +115,7 @@ describe('a report that failed', () => {
     await expect(retry(id)).rejects.toThrow('only a recently failed');
   });
 
-  it('and is retried twice at once is made once', async () => {
+  it('generates a report only once if it is retried twice concurrently', async () => {
     const id = await fixture.place('client', 'ord-1', notifyingAll);
     const principal = { clientId: 'client', subject: 'client', scopes: new Set<string>() };
     const caller = { ...principal, areas: new Set<string>(), clients: new Set<string>() };

@@ -99,8 +99,8 @@ const endedReports = async ({ db }: Desk): Promise<Ended[]> => {
   return rows;
 };
 
-describe('reports whose workers are killed with SIGKILL at each named point, twice each', () => {
-  it('are all finished or cleanly failed, each end told once; no part of a file is there to be had', async () => {
+describe('reports with workers killed twice at each failpoint', () => {
+  it('completes or cleanly fails every report, notifies once and exposes no partial file', async () => {
     desk = await openDesk({
       worker: false,
       env: { REPORT_OPEN_PER_CLIENT: '1000', REPORT_REUSE_SECONDS: '0' },

@@ -38,7 +38,7 @@ describeStore({
   },
 });
 
-it('Glue moves the pointer of a table only for who knows its version', async () => {
+it("Glue updates a table's metadata pointer only if the writer has the current version", async () => {
   const catalog = glueCatalog(aws);
   const table = parseTableName('gold.envelopes');
   expect(await catalog.swap(table, { from: null, to: 's3://x/1' })).toBe('done');
@@ -51,7 +51,7 @@ it('Glue moves the pointer of a table only for who knows its version', async () 
   catalog.close();
 });
 
-it('Secrets Manager gives back the secrets of an installation as settings', async () => {
+it("an installation's secrets round-trip through Secrets Manager as valid settings", async () => {
   const { stdout } = await runCommand(registerSecrets, ['secrets', 'new', '--json'], { pool: {} as pg.Pool });
   const name = 'lastro/settings';
   await aws.call('secretsmanager.CreateSecret', { Name: name, SecretString: stdout });
@@ -60,8 +60,8 @@ it('Secrets Manager gives back the secrets of an installation as settings', asyn
   expect(parseConfig(settings)).toMatchObject({ WEBHOOK_SECRET: settings['WEBHOOK_SECRET'] });
 });
 
-describe('a result in SQS', () => {
-  it('is there once, and reaches the queue of its area alone over EventBridge', async () => {
+describe('result delivery through SQS and EventBridge', () => {
+  it("enqueues a result once, and routes it only to its area's queue", async () => {
     const client = new SQSClient(aws);
     const createQueue = async (name: string, Attributes = {}): Promise<{ url: string; arn: string }> => {
       const { QueueUrl: url = '' } = await client.send(

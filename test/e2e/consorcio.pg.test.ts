@@ -37,7 +37,7 @@ const copyPlan = async (): Promise<string> => {
   return plan;
 };
 
-it('moves the base by the reviewed plan, proves it, and answers as the old one did', async () => {
+it('migrates and validates the database with the reviewed plan, and returns the same results as the legacy one', async () => {
   const env = { LASTRO_HOME: home, MIGRATE_SOURCE: source.url, CONSORCIO_URL: target.url };
   const options = { pool: target.pool, env };
   const plan = await copyPlan();

@@ -1,5 +1,5 @@
 import { it } from 'vitest';
 import { workOnHomes } from '../services/homes.ts';
 
-it('an API and a worker with a home each sign and read the same', () =>
+it('an API and a worker with separate homes share signatures and data', () =>
   workOnHomes({ apis: 1, workers: 1, orders: 2 }));

@@ -37,13 +37,13 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('the OpenAPI document', () => {
-  it('has an id for every operation, each once', () => {
+  it('gives every operation a unique id', () => {
     const ids = operations.map(({ operation }) => operation.operationId);
     expect(ids).not.toContain(undefined);
     expect(new Set(ids).size).toBe(ids.length);
   });
 
-  it('has the errors of every operation, as problems, with their headers', () => {
+  it("documents every operation's errors as problem responses, with their headers", () => {
     for (const { name, operation } of operations) {
       const { responses, security } = operation;
       const errors = Object.entries(responses).filter(([status]) => Number(status) >= 400);
@@ -64,7 +64,7 @@ describe('the OpenAPI document', () => {
     expect(document).toHaveProperty('webhooks.message.post.requestBody');
   });
 
-  it('allows additions in responses, but not in requests or in what this release sends', () => {
+  it("allows unknown fields in responses, but not in requests or in this release's own output", () => {
     const allows = ({ components }: typeof document, name: string, value: object) =>
       new Ajv2020({
         strict: false,
@@ -97,7 +97,7 @@ describe('the OpenAPI document', () => {
     expect(document).toHaveProperty('components.schemas.NewOrder.additionalProperties', false);
   });
 
-  it('has an example of what is sent and answered, which its schema allows', () => {
+  it('has a schema-valid example for every JSON request and success response', () => {
     // Each schema is used once, so optimising its validator would cost more than it saves.
     const code = { inlineRefs: false, code: { optimize: false } };
     const ajv = new Ajv2020({ strict: false, validateFormats: false, allErrors: true, ...code });
@@ -149,8 +149,8 @@ export const use = async (baseUrl: string, token: string) => {
 };
 `;
 
-describe('a TypeScript client generated from it', () => {
-  it('places an order once, reads an error and the result', async () => {
+describe('generated TypeScript client', () => {
+  it('places an order idempotently, and reads an error and the result through the generated client', async () => {
     await using closing = new AsyncDisposableStack();
     const folder = await mkdtemp(join(tmpdir(), 'lastro-client-'));
     closing.defer(() => rm(folder, { recursive: true, force: true }));

@@ -25,47 +25,50 @@ const checks = [
   'ignored_auth',
 ];
 
-it.skipIf(missing)(`schemathesis finds no answer that OpenAPI does not name ${missing ?? ''}`, async () => {
-  const programs = await pythonPrograms('schemathesis', '4.32.5');
-  await using closing = new AsyncDisposableStack();
-  const cwd = await mkdtemp(join(tmpdir(), 'lastro-schemathesis-'));
-  closing.defer(() => rm(cwd, { recursive: true, force: true }));
-  const desk = await openDesk({ env: { RATE_LIMIT_PER_MINUTE: '1000000' } });
-  closing.defer(desk.close);
-  const token = await desk.token(
-    '*',
-    'admin orders:read orders:write orders:review reports:read reports:write',
-  );
-  const found = await run(
-    join(programs, 'st'),
-    [
-      'run',
-      `${desk.url}/openapi.json`,
-      '--header',
-      `Authorization: Bearer ${token}`,
-      // These routes respond with 503 until a migration has created the consórcio database.
-      '--exclude-path-regex',
-      '^/v1/consorcios/',
-      '--checks',
-      checks.join(','),
-      '--phases',
-      'examples,coverage,fuzzing',
-      // Examples and schema boundary cases run first, and random cases use the remaining time.
-      '--max-time',
-      '120',
-      '--workers',
-      '2',
-      '--max-examples',
-      '10',
-      '--no-shrink',
-      '--seed',
-      '20261122',
-      '--continue-on-failure',
-      '--suppress-health-check',
-      'all',
-      '--no-color',
-    ],
-    { cwd, maxBuffer: 64 * 1_048_576 },
-  ).catch((error: { stdout: string; code: number }) => error);
-  expect('code' in found ? found.stdout : 'no failures').toBe('no failures');
-});
+it.skipIf(missing)(
+  `schemathesis finds no response that violates the OpenAPI document ${missing ?? ''}`,
+  async () => {
+    const programs = await pythonPrograms('schemathesis', '4.32.5');
+    await using closing = new AsyncDisposableStack();
+    const cwd = await mkdtemp(join(tmpdir(), 'lastro-schemathesis-'));
+    closing.defer(() => rm(cwd, { recursive: true, force: true }));
+    const desk = await openDesk({ env: { RATE_LIMIT_PER_MINUTE: '1000000' } });
+    closing.defer(desk.close);
+    const token = await desk.token(
+      '*',
+      'admin orders:read orders:write orders:review reports:read reports:write',
+    );
+    const found = await run(
+      join(programs, 'st'),
+      [
+        'run',
+        `${desk.url}/openapi.json`,
+        '--header',
+        `Authorization: Bearer ${token}`,
+        // These routes respond with 503 until a migration has created the consórcio database.
+        '--exclude-path-regex',
+        '^/v1/consorcios/',
+        '--checks',
+        checks.join(','),
+        '--phases',
+        'examples,coverage,fuzzing',
+        // Examples and schema boundary cases run first, and random cases use the remaining time.
+        '--max-time',
+        '120',
+        '--workers',
+        '2',
+        '--max-examples',
+        '10',
+        '--no-shrink',
+        '--seed',
+        '20261122',
+        '--continue-on-failure',
+        '--suppress-health-check',
+        'all',
+        '--no-color',
+      ],
+      { cwd, maxBuffer: 64 * 1_048_576 },
+    ).catch((error: { stdout: string; code: number }) => error);
+    expect('code' in found ? found.stdout : 'no failures').toBe('no failures');
+  },
+);

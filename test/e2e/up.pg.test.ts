@@ -112,7 +112,7 @@ const refused = async (env: NodeJS.ProcessEnv, words: string | RegExp): Promise<
 };
 
 describe('npm start', () => {
-  it('is the only one on its home, joins what a killed run left, and loses no order to that or to Ctrl-C', async () => {
+  it("runs only once per home, adopts a killed run's database, and loses no order to SIGKILL or Ctrl-C", async () => {
     const first = await begin();
     await first.place(1);
     expect(await first.decided(placed[0] ?? '')).toMatchObject({ status: 'completed', verdict: 'quorum' });
@@ -154,7 +154,7 @@ describe('npm start', () => {
   });
 
   if (process.env['LASTRO_TEST_SUITE'] === 'crash')
-    it('decides what was left at Ctrl-C, and ends whole on SIGTERM to npm', async () => {
+    it('decides the orders left at Ctrl-C, and shuts down fully on SIGTERM to npm', async () => {
       const third = await begin();
       await third.place(20);
       expect(await third.kill('SIGTERM')).toBe(0);
@@ -165,12 +165,12 @@ describe('npm start', () => {
     });
 });
 
-describe('npm start refuses, with a plain message and nothing left running', () => {
+describe('npm start errors', () => {
   afterEach(async () => {
     expect(await processesNaming(home)).toEqual([]);
   });
 
-  it('a port that another program has', async () => {
+  it('refuses to start if another program uses the port', async () => {
     const other = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => other.once('listening', resolve));
     const address = other.address();
@@ -180,7 +180,7 @@ describe('npm start refuses, with a plain message and nothing left running', () 
     await new Promise((resolve) => other.close(resolve));
   });
 
-  it('the data of a newer version', async () => {
+  it('refuses to start on data from a newer version', async () => {
     const postgres = await openCommandPostgres(parseConfig({ LASTRO_HOME: home }), process.stderr);
     await postgres.pool.query(
       "INSERT INTO lastro_migrations (number, name, checksum) VALUES (9999, '9999_later.sql', 'x')",
@@ -189,7 +189,7 @@ describe('npm start refuses, with a plain message and nothing left running', () 
     await refused({}, /upgraded by a newer lastro: it has the migration 9999_later\.sql/);
   });
 
-  it('a full disk', async () => {
+  it('reports a full disk without a stack trace', async () => {
     // A file size limit fails writes like a full disk, and needs neither root nor a separate file system.
     const wrap = ['/bin/sh', '-c', 'ulimit -f 2000; exec "$@"', 'sh'];
     const process = await start({ wrap, env: { ...realSystems, LASTRO_HOME: join(folder, 'full') } });
@@ -199,7 +199,7 @@ describe('npm start refuses, with a plain message and nothing left running', () 
     expect(process.stderr()).not.toMatch(/^\s+at /m);
   });
 
-  it('a setting or a flag that is wrong', async () => {
+  it('rejects an invalid setting or an unknown flag', async () => {
     const run = (...args: string[]) => runCommand(register, ['up', ...args], { pool: {} as pg.Pool });
     await expect(run('--port', 'eighty')).rejects.toThrow(/LASTRO_PORT: .*expected number/);
     await expect(run('--prot', '80')).rejects.toThrow(/unknown option '--prot'/);

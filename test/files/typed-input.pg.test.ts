@@ -26,7 +26,7 @@ afterAll(() => t.close());
 const run = (register: typeof erase, ...args: string[]) =>
   runCommand(register, args, { pool: t.database.pool, env: { LASTRO_HOME: t.home } });
 
-describe('files that people edit', () => {
+describe('user-edited files', () => {
   it('reads routes and mappings in Windows-1252 or with a byte order mark', async () => {
     expect(await readSettingFile('ROUTES', fixture('config/routes-windows-1252.yml'))).toContain(
       'Gerência de Operações',
@@ -82,7 +82,7 @@ describe('typed values', () => {
     ]);
   });
 
-  it('takes a punctuated CPF in requests about a person', async () => {
+  it('accepts a punctuated CPF in data subject requests', async () => {
     expect(parseSubjectRequest({ document: '990.000.201-66', purpose: 'Pedido do titular' }).cpf).toBe(
       '99000020166',
     );

@@ -18,13 +18,13 @@ describe('the generated files of the Terraform module', () => {
     readFile(new URL(`../../infra/terraform/generated/${name}`, import.meta.url), 'utf8');
   const advice = 'run node infra/description/generate.ts';
 
-  it('are current', async () => {
+  it('keeps the generated files up to date', async () => {
     expect(JSON.parse(await generated('deployment.json')), advice).toEqual(deployment);
     expect(await generated('prometheus-rules.yml'), advice).toBe(managedRules());
     expect(await generated('collector.yml'), advice).toBe(collectorConfig());
   });
 
-  it('have the rules of monitoring/, at intervals that managed Prometheus accepts', async () => {
+  it('includes the rules of monitoring/, at intervals that managed Prometheus accepts', async () => {
     const own = parse(await readFile(new URL('../../monitoring/rules.yml', import.meta.url), 'utf8'));
     const { groups } = parse(managedRules());
     expect(groups.map(({ rules }) => rules)).toEqual(own.groups.map(({ rules }) => rules));
@@ -32,8 +32,8 @@ describe('the generated files of the Terraform module', () => {
   });
 });
 
-describe('the policies', () => {
-  it('list every SDK command of the source, and no other', async () => {
+describe('IAM policies', () => {
+  it('lists exactly the SDK commands that the source uses', async () => {
     const source = (await readTree()).filter(
       (file) => file.path.startsWith('src/') && isTypeScript(file) && !isTest(file.path),
     );
@@ -44,18 +44,18 @@ describe('the policies', () => {
     expect(Object.keys(calls).sort()).toEqual([...new Set(used)].sort());
   });
 
-  it('have no wildcard action', () => {
+  it('grants no wildcard action', () => {
     const actions = Object.values(policies).flatMap((policy) => policy.flatMap(({ actions }) => actions));
     expect(actions.filter((action) => !/^[a-z\d-]+:\w+$/.test(action))).toEqual([]);
   });
 
-  it('keep the API from the queue, DynamoDB, other buckets and changes to Glue', () => {
+  it('denies the API access to the queue, DynamoDB, other buckets and Glue writes', () => {
     for (const kind of ['queue', 'orders', 'replicas', 'sources']) expect(actionsOn('api', kind)).toEqual([]);
     expect(actionsOn('api', 'glue').filter((action) => !action.startsWith('glue:Get'))).toEqual([]);
     expect(actionsOn('api', 'store')).not.toContain('s3:DeleteObjectVersion');
   });
 
-  it('let an erasure purge the replica, but not read or write it', () => {
+  it('lets an erasure purge the replica, but not read or write it', () => {
     expect(actionsOn('command', 'replicas').sort()).toEqual([
       's3:DeleteObject',
       's3:DeleteObjectVersion',
@@ -64,11 +64,11 @@ describe('the policies', () => {
     ]);
   });
 
-  it("leave the bucket's lifecycle rules to the deployment", () => {
+  it("grants no permission to change the bucket's lifecycle rules", () => {
     expect(JSON.stringify(policies)).not.toContain('s3:PutLifecycleConfiguration');
   });
 
-  it("allow a stream's key only for that stream, and drop statements without a resource", () => {
+  it("allows a stream's key only for that stream, and drops statements without a resource", () => {
     const streams = ['arn:aws:kinesis:sa-east-1:123456789012:stream/cards'];
     const keys = ['arn:aws:kms:sa-east-1:123456789012:key/*'];
     expect(renderPolicy(policies.worker, { ...noArns, streams, stream_keys: keys })).toEqual([
@@ -84,7 +84,7 @@ describe('the policies', () => {
   });
 });
 
-describe('the settings', () => {
+describe('deployment settings', () => {
   const values: Values = {
     region: 'sa-east-1',
     database_host: 'lastro.cluster.example',
@@ -110,7 +110,7 @@ describe('the settings', () => {
   };
   const all = deployment.environment;
 
-  it('are valid', () => {
+  it('renders settings that parse as a valid configuration', () => {
     const environment = renderSettings(all, values);
     expect(environment['OIDC_IDENTITY_FILE']).toBe(values.oidc_identity);
     const config = parseConfig(environment);
@@ -121,7 +121,7 @@ describe('the settings', () => {
     });
   });
 
-  it('have no lease and no replica in a single region', () => {
+  it('omits the lease and replica settings in a single region', () => {
     const names = Object.keys(renderSettings(all, { ...values, lease_bucket: '', replica_bucket: '' }));
     expect(all.map(({ name }) => name).filter((name) => !names.includes(name))).toEqual([
       'OBJECT_STORE_REPLICAS',

@@ -15,11 +15,11 @@ describe.skipIf(tofuMissing !== undefined)(`the Terraform module (${tofuMissing 
   });
   afterAll(() => tofu[Symbol.asyncDispose]());
 
-  it('is formatted', async () => {
+  it('passes the format check', async () => {
     expect(await tofu.run(tofu.module, 'fmt', '-check', '-recursive')).toBe('');
   });
 
-  it('passes its tests', async () => {
+  it("passes the module's own tests", async () => {
     await tofu.init(tofu.module);
     expect(await tofu.run(tofu.module, 'test')).toMatch(/Success! [1-9]\d* passed, 0 failed\./);
   });
@@ -35,7 +35,7 @@ describe.skipIf(tofuMissing !== undefined)(`the Terraform module (${tofuMissing 
   );
 });
 
-it.skipIf(!hasCheckov)('checkov has no finding without a reason (needs checkov on the PATH)', () => {
+it.skipIf(!hasCheckov)('checkov reports no unsuppressed finding (needs checkov on the PATH)', () => {
   const options = ['--framework', 'terraform', '--skip-download', '--quiet', '--compact', '--output', 'json'];
   const { stdout } = spawnSync('checkov', ['--directory', module, ...options], { encoding: 'utf8' });
   const { summary, results } = JSON.parse(stdout) as {

@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 
 describe('the tarball', () => {
-  it('has compiled code, types, the portal, migrations and examples, and no tests or sources', async () => {
+  it('packs compiled code, types, the portal, migrations and examples, but no tests or sources', async () => {
     const files = (await run(folder, ['tar', 'tzf', await tarball()]))
       .split('\n')
       .map((path) => path.slice('package/'.length));
@@ -142,7 +142,7 @@ describe('a TypeScript program that imports the entry points', () => {
     expect([response.status, (await response.text()).length > 1e6]).toEqual([200, true]);
   });
 
-  it("runs all three on the package's Node", async () => {
+  it("runs all three entry points on the package's Node", async () => {
     const output = await run(folder, [join(folder, 'node_modules/.bin/node'), ...args]);
     expect(JSON.parse(output)).toEqual({ ...expected, pipeline: 'rates' });
   });

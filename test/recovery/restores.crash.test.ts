@@ -45,25 +45,31 @@ describe.each([
   { kind: 'directory', first: 1, count: seeds },
   { kind: 's3', first: 1_001, count: Math.ceil(seeds / 4) },
 ] as const)('random work and restores to random times, on $kind', ({ kind, first, count }) => {
-  it.each(Array.from({ length: count }, (_, at) => first + at))('seed %i', (seed) => runSequence(kind, seed));
+  it.each(Array.from({ length: count }, (_, at) => first + at))(
+    'keeps the invariants through random work and restores with seed %i',
+    (seed) => runSequence(kind, seed),
+  );
 });
 
 describe('random signatures, withdrawals, limit uses, mandate changes, rotations and restores', () => {
-  it.each(Array.from({ length: seeds }, (_, at) => 2_001 + at))('seed %i', async (seed) => {
-    const { draw, names } = sequenceOf(deskSteps, seed);
-    const sequence = ['place', ...names, 'restore'];
-    const model = newDeskModel();
-    const world = await openWorld('directory', { decides: true });
-    try {
-      await applyMandates(world.site, mandatesOf());
-      for (const [at, name] of sequence.entries()) {
-        const from = await world.now();
-        await deskSteps[name]?.[1](world, model, draw).catch(failedAt(sequence, at));
-        const to = await world.now();
-        model.history.push({ from: name === 'restore' ? to : from, to });
+  it.each(Array.from({ length: seeds }, (_, at) => 2_001 + at))(
+    'keeps the desk consistent through random changes and restores with seed %i',
+    async (seed) => {
+      const { draw, names } = sequenceOf(deskSteps, seed);
+      const sequence = ['place', ...names, 'restore'];
+      const model = newDeskModel();
+      const world = await openWorld('directory', { decides: true });
+      try {
+        await applyMandates(world.site, mandatesOf());
+        for (const [at, name] of sequence.entries()) {
+          const from = await world.now();
+          await deskSteps[name]?.[1](world, model, draw).catch(failedAt(sequence, at));
+          const to = await world.now();
+          model.history.push({ from: name === 'restore' ? to : from, to });
+        }
+      } finally {
+        await world.close();
       }
-    } finally {
-      await world.close();
-    }
-  });
+    },
+  );
 });

@@ -49,7 +49,7 @@ export const fillSuiteTable = async (lake: TestLake): Promise<void> => {
 
 /** Contract tests for every `LakeEngine`. `endless` is a query that runs longer than any test. */
 export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endless: string): void => {
-  describe(`the port on ${name}`, () => {
+  describe(`LakeEngine contract on ${name}`, () => {
     let engine: LakeEngine;
     let folder: string;
     beforeAll(async () => {
@@ -65,7 +65,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
     const rows = async (sql: string, options?: QueryOptions): Promise<SqlValue[][]> =>
       (await all(sql, options)).flatMap((batch) => [...batch.rows]);
 
-    it('gives the same values with every digit', async () => {
+    it('returns exact values without losing precision', async () => {
       expect(await rows(suiteQueries.groups)).toEqual([
         ['A0', 34, '420.75'],
         ['A1', 33, '404.25'],
@@ -79,7 +79,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
       ]);
     });
 
-    it('names and types the columns, also of an empty answer', async () => {
+    it('returns column names and types, even for an empty result', async () => {
       const [one] = await all(suiteQueries.one);
       expect(one?.columns.map((column) => column.name)).toEqual([
         'ordem_id',
@@ -100,7 +100,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
       expect(none.flatMap((batch) => [...batch.rows])).toEqual([]);
     });
 
-    it('takes values beside the query, which never become a part of it', async () => {
+    it('binds parameters without interpolating them into the query', async () => {
       expect(await rows(suiteQueries.given, { parameters: ['A1', '6'] })).toEqual([[1], [4]]);
       expect(await rows(suiteQueries.given, { parameters: [hostileValue, '6'] })).toEqual([]);
       const target = { file: join(folder, 'given.ndjson'), format: 'ndjson' } as const;
@@ -109,7 +109,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
       });
     });
 
-    it('gives every row once, and stops at the limit', async () => {
+    it('returns every row once, and truncates at maxRows', async () => {
       expect(await rows(suiteQueries.all)).toEqual(Array.from({ length: 100 }, (_, n) => [n]));
       const limited = await all(suiteQueries.all, { maxRows: 7 });
       expect(limited.flatMap((batch) => [...batch.rows])).toHaveLength(7);
@@ -117,7 +117,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
       expect((await all(suiteQueries.all, { maxRows: 100 })).at(-1)?.truncated).toBe(false);
     });
 
-    it('refuses what is wrong and what is not a query', async () => {
+    it('rejects invalid queries and statements that write', async () => {
       await expect(rows(suiteQueries.wrong)).rejects.toMatchObject({
         name: 'QueryError',
         fault: 'query',
@@ -133,7 +133,7 @@ export const engineSuite = (name: string, open: () => Promise<LakeEngine>, endle
       }
     });
 
-    it('ends on abort and after its time', async () => {
+    it('stops a query on abort or timeout', async () => {
       const abort = new AbortController();
       setTimeout(() => abort.abort(new Error('SIGTERM')), 100);
       await expect(rows(endless, { signal: abort.signal })).rejects.toThrow('SIGTERM');

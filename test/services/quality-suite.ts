@@ -62,7 +62,7 @@ export const qualitySuite = (
   name: string,
   open: () => Promise<{ query: Query; close: () => Promise<void> }>,
 ): void => {
-  describe(`checks on ${name}`, () => {
+  describe(`data quality checks on ${name}`, () => {
     let folder: string;
     let report: QualityReport;
     let lines: { check: string; pointer: string; row: string; reason: string }[];
@@ -86,7 +86,7 @@ export const qualitySuite = (
     });
     afterAll(() => rm(folder, { recursive: true, force: true }));
 
-    it('tells which rows fail, all of them', () => {
+    it('reports every row that fails a check', () => {
       const wrong = (check: string): unknown[] =>
         lines
           .filter((line) => line.check === check)
@@ -120,7 +120,7 @@ export const qualitySuite = (
       expect(new Set(report.results.map(({ checkedRows }) => checkedRows))).toEqual(new Set([6]));
     });
 
-    it('keeps the whole row with every digit, its pointer and the reason', () => {
+    it('records a failing row with full precision, its pointer and the reason', () => {
       const line = lines.find(({ check }) => check === 'lotes');
       expect(JSON.parse(line?.pointer ?? '')).toEqual({ moeda: 'USD', data: '2024-01-03', captura_id: 'b' });
       expect(JSON.parse(line?.row ?? '')).toMatchObject({
@@ -131,7 +131,7 @@ export const qualitySuite = (
       expect(line?.reason).toBe('expected one of 1, 2');
     });
 
-    it('says what was found where a figure is wrong, and why a check could not be run', () => {
+    it('reports the value found by a failed check, and why a check could not run', () => {
       const found = (check: string): string | null | undefined =>
         report.results.find((result) => result.name === check)?.found;
       expect(found('linhas')).toBe('6');

@@ -80,56 +80,59 @@ export const reportPdfSuite = (
   open: () => Pick<ReportSuiteFixture, 'deps' | 'rows' | 'folder'>,
   kinds: readonly string[] = reportCases([]).map(({ kind }) => kind),
 ): void => {
-  describe('a PDF', () => {
-    it.for(kinds)('shows every row of %s, in order, under its heads', async (kind, { skip }) => {
-      const { deps, rows, folder } = open();
-      const { parameters, ...choice } =
-        reportCases(rows).find((one) => one.kind === kind) ?? expect.unreachable();
-      // A PDF's status column replaces these two columns.
-      const columns = columnsOf(kind).filter(
-        ({ name }) => !['situacao_assinatura', 'resultado'].includes(name),
-      );
-      const produced = await produceReport(
-        deps,
-        {
-          request: { kind, parameters, format: 'pdf', options: {} },
-          viewer: { areas: 'all', clients: 'all', unmasked: false, scopes: [] },
-          asOf: new Date('2026-11-25T12:00:00Z'),
-        },
-        { folder: await mkdtemp(join(folder, 'file-')), signal: new AbortController().signal },
-      );
-      const text = await pdfText(produced.path);
-      if (text === null) return skip('pdftotext (poppler-utils) is not installed');
-      const expected = expectedRows(kind, rows, { ...choice, unmasked: false });
-      expect(produced.rows).toBe(expected.length);
-      const title = reportKinds.find(({ name }) => name === kind)?.title.replaceAll(' ', '') ?? '';
-      const heads = columns.map((column) => column.title.replaceAll(' ', '')).join('');
-      const pages = text.split(`${title}Página`).length - 1;
-      expect(text).toContain(`${title}Página${pages}de${pages}`);
-      const orders = new Set(expected.map(({ ordem_id }) => ordem_id)).size;
-      expect(text).toContain(`Total:${orders}orde`);
-      expect(text).toContain('horáriossãodeBrasília(America/Sao_Paulo)');
-      const body = text
-        .split(heads)
-        .slice(1)
-        .join('')
-        .replaceAll(new RegExp(`${title}Página\\d+de\\d+`, 'g'), '');
-      const found = body.split(/(?=ord_[0-9A-Z]{19})/);
-      expect(found.length).toBe(expected.length);
-      const json = columns.find(({ type }) => type === 'json')?.name;
-      const nameOf = namesOf(rows);
-      for (const [at, row] of inOrder(expected).entries()) {
-        const drawn = asText(found[at]?.replace(/Total:\d+orde.*/, '') ?? '');
-        const wanted = onPaper(row, columns, nameOf);
-        const document = json === undefined ? '' : (row[json] ?? '').replaceAll(/\s/g, '');
-        if (isTurned(wanted) || isTurned(document))
-          expect(characters(drawn)).toBe(characters(wanted + document.replaceAll('#', '')));
-        else {
-          // The JSON document is always the last column.
-          expect(drawn.slice(0, wanted.length)).toBe(wanted);
-          expect(comparableDocument(drawn.slice(wanted.length))).toBe(document);
+  describe('PDF reports', () => {
+    it.for(kinds)(
+      'shows every row of a %s PDF in order, under its column headings',
+      async (kind, { skip }) => {
+        const { deps, rows, folder } = open();
+        const { parameters, ...choice } =
+          reportCases(rows).find((one) => one.kind === kind) ?? expect.unreachable();
+        // A PDF's status column replaces these two columns.
+        const columns = columnsOf(kind).filter(
+          ({ name }) => !['situacao_assinatura', 'resultado'].includes(name),
+        );
+        const produced = await produceReport(
+          deps,
+          {
+            request: { kind, parameters, format: 'pdf', options: {} },
+            viewer: { areas: 'all', clients: 'all', unmasked: false, scopes: [] },
+            asOf: new Date('2026-11-25T12:00:00Z'),
+          },
+          { folder: await mkdtemp(join(folder, 'file-')), signal: new AbortController().signal },
+        );
+        const text = await pdfText(produced.path);
+        if (text === null) return skip('pdftotext (poppler-utils) is not installed');
+        const expected = expectedRows(kind, rows, { ...choice, unmasked: false });
+        expect(produced.rows).toBe(expected.length);
+        const title = reportKinds.find(({ name }) => name === kind)?.title.replaceAll(' ', '') ?? '';
+        const heads = columns.map((column) => column.title.replaceAll(' ', '')).join('');
+        const pages = text.split(`${title}Página`).length - 1;
+        expect(text).toContain(`${title}Página${pages}de${pages}`);
+        const orders = new Set(expected.map(({ ordem_id }) => ordem_id)).size;
+        expect(text).toContain(`Total:${orders}orde`);
+        expect(text).toContain('horáriossãodeBrasília(America/Sao_Paulo)');
+        const body = text
+          .split(heads)
+          .slice(1)
+          .join('')
+          .replaceAll(new RegExp(`${title}Página\\d+de\\d+`, 'g'), '');
+        const found = body.split(/(?=ord_[0-9A-Z]{19})/);
+        expect(found.length).toBe(expected.length);
+        const json = columns.find(({ type }) => type === 'json')?.name;
+        const nameOf = namesOf(rows);
+        for (const [at, row] of inOrder(expected).entries()) {
+          const drawn = asText(found[at]?.replace(/Total:\d+orde.*/, '') ?? '');
+          const wanted = onPaper(row, columns, nameOf);
+          const document = json === undefined ? '' : (row[json] ?? '').replaceAll(/\s/g, '');
+          if (isTurned(wanted) || isTurned(document))
+            expect(characters(drawn)).toBe(characters(wanted + document.replaceAll('#', '')));
+          else {
+            // The JSON document is always the last column.
+            expect(drawn.slice(0, wanted.length)).toBe(wanted);
+            expect(comparableDocument(drawn.slice(wanted.length))).toBe(document);
+          }
         }
-      }
-    });
+      },
+    );
   });
 };

@@ -77,7 +77,7 @@ export const reportSuite = (
     };
 
     it.each(choices.flatMap(({ formats, ...choice }) => formats.map((format) => ({ format, ...choice }))))(
-      'have the rows of the source as $format',
+      'produces $format reports that match the source rows',
       async ({ format, kinds = reportCases([]).map(({ kind }) => kind), unmasked = [false, true] }) => {
         for (const kind of kinds) for (const each of unmasked) await check(kind, format, each);
       },

@@ -39,7 +39,7 @@ export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void
       await end();
     });
 
-    it('gives back what was put, and the newer of two', async () => {
+    it('returns the latest content written to a key', async () => {
       await store.put('a/one.txt', 'first');
       expect(await store.put('a/one.txt', Buffer.from('second'))).toEqual({ size: 6 });
       expect(await textOf(store, 'a/one.txt')).toBe('second');
@@ -47,7 +47,7 @@ export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void
       expect((await (await store.get('a/empty')).bytes()).length).toBe(0);
     });
 
-    it('takes keys with spaces, accents and signs', async () => {
+    it('accepts keys with spaces, accents and punctuation', async () => {
       for (const key of ['b/área de crédito/1 2.json', "b/a+b=c&d'(e)!*~,;@$%25#?.txt"]) {
         await store.put(key, key);
         expect(await textOf(store, key)).toBe(key);
@@ -55,7 +55,7 @@ export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void
       expect(await keysUnder(store, 'b/')).toHaveLength(2);
     });
 
-    it('reads ranges', async () => {
+    it('reads byte ranges of an object', async () => {
       await store.put('r/x', '0123456789');
       const range = async (start: number, stop?: number): Promise<string> => {
         const body = await store.get('r/x', {
@@ -84,7 +84,7 @@ export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void
       expect(Buffer.concat(back).equals(big)).toBe(true);
     });
 
-    it('keeps nothing of a put whose source fails', async () => {
+    it('stores nothing if the source stream of a put fails', async () => {
       const failing = async function* (): AsyncIterable<Uint8Array> {
         yield big;
         throw new Error('the source broke');
@@ -93,7 +93,7 @@ export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void
       await expect(store.get('broken')).rejects.toThrow(ObjectNotFoundError);
     });
 
-    it('lists by prefix, over pages, with sizes', async () => {
+    it('lists objects by prefix across pages, with their sizes', async () => {
       for (let i = 0; i < 8; i++) await store.put(`l/p${i % 2}/f${i}`, 'x'.repeat(i));
       expect(await keysUnder(store, 'l/')).toHaveLength(8);
       expect(await keysUnder(store, 'l/p1')).toEqual(['l/p1/f1', 'l/p1/f3', 'l/p1/f5', 'l/p1/f7']);
@@ -105,14 +105,14 @@ export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void
       }
     });
 
-    it('removes, also what is not there', async () => {
+    it('removes an object, and ignores a missing one', async () => {
       await store.put('d/x', '1');
       await store.remove('d/x');
       await store.remove('d/x');
       await expect(store.get('d/x')).rejects.toThrow(ObjectNotFoundError);
     });
 
-    it('refuses keys that could leave the root or mean two things', async () => {
+    it('rejects keys that are ambiguous or could escape the root', async () => {
       const bad = [
         '',
         '/etc/passwd',
@@ -137,9 +137,9 @@ export const describeStore = ({ name, open, noConditionalPut }: StoreKind): void
     });
 
     if (noConditionalPut) {
-      it(`conditional put: not tried here, because ${noConditionalPut}`, () => {});
+      it(`skips the conditional put test because ${noConditionalPut}`, () => {});
     } else {
-      it('lets exactly one of many writers take a free key', async () => {
+      it('lets exactly one of many concurrent conditional puts create a key', async () => {
         const writers = Array.from({ length: 10 }, (_, i) =>
           store.put('c/one', `writer ${i}`, { ifNoneMatch: true }),
         );

@@ -9,7 +9,7 @@ const object = (properties: Record<string, Schema>, required: string[] = []): Sc
   required,
 });
 
-describe('input', () => {
+describe('breaking changes in input schemas', () => {
   it.each<[string, Schema, Schema, string[]]>([
     ['a new optional field', object({ a: text }), object({ a: text, b: text }), []],
     ['a wider type', { type: 'integer' }, { type: ['number', 'null'] }, []],
@@ -18,12 +18,12 @@ describe('input', () => {
     ['a lost enum value', { enum: ['a', 'b'] }, { enum: ['a'] }, [': "b" was removed']],
     ['text that becomes an enum', text, { enum: ['a'] }, [': string was removed']],
     ['a new limit', text, { ...text, maxLength: 9 }, [': maxLength changed from none to 9']],
-  ])('%s', (_, released, current, breaks) => {
+  ])('classifies this input change correctly: %s', (_, released, current, breaks) => {
     expect(schemaBreaks(released, current, 'input')).toEqual(breaks);
   });
 });
 
-describe('output', () => {
+describe('breaking changes in output schemas', () => {
   it.each<[string, Schema, Schema, string[]]>([
     ['a new field', object({ a: text }), object({ a: text, b: text }, ['b']), []],
     ['a new enum value', { enum: ['a'] }, { enum: ['a', 'b'] }, []],
@@ -37,11 +37,11 @@ describe('output', () => {
       { type: 'function', parameters: object({ 0: text }, ['0']) },
       ['(…).0: became required'],
     ],
-  ])('%s', (_, released, current, breaks) => {
+  ])('classifies this output change correctly: %s', (_, released, current, breaks) => {
     expect(schemaBreaks(released, current, 'output')).toEqual(breaks);
   });
 
-  it('follows recursive references', () => {
+  it('follows recursive schema references', () => {
     const tree = (properties: Record<string, Schema>): Schema => ({
       $ref: '#/$defs/Tree',
       $defs: { Tree: object({ ...properties, child: { $ref: '#/$defs/Tree' } }) },
@@ -50,7 +50,7 @@ describe('output', () => {
   });
 });
 
-describe('a copy of a baseline', () => {
+describe('baseline comparison', () => {
   it.each([
     ['migrations.json', ['0001_orders.sql'], /^0001_orders.sql: was removed/],
     ['commands.json', ['lastro schema upgrade', 'flags', '--grant-to'], /--grant-to: was removed/],

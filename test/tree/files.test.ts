@@ -21,26 +21,26 @@ const where = (found: SourceFile[], pattern: RegExp, text = ({ text }: SourceFil
       ),
   );
 
-describe('files', () => {
-  it('of the product are at most 20 beside each other', () => {
+describe('repository files', () => {
+  it('has at most 20 product files per folder', () => {
     const product = code.filter(({ path }) => path.startsWith('src/') && !isTest(path));
     const folders = Map.groupBy(product, ({ path }) => path.slice(0, path.lastIndexOf('/')));
     expect([...folders].filter(([, files]) => files.length > 20).map(([folder]) => folder)).toEqual([]);
   });
 
-  it('bear the name of a thing, in kebab-case', () => {
+  it('names files in kebab-case, and never utils, helpers, misc or common', () => {
     const ours = code.map(({ path }) => path).filter((path) => path.includes('/'));
     const dumps = /(^|[/.-])(utils?|helpers?|misc|common)([/.-]|$)/;
     expect(ours.filter((path) => dumps.test(path))).toEqual([]);
     expect(ours.filter((path) => !path.startsWith('portal/') && !/^[a-z0-9/.-]+$/.test(path))).toEqual([]);
   });
 
-  it('have no `any`', () => {
+  it('has no `any` type in the code', () => {
     const text = ({ text }: SourceFile): string => codeOf(text);
     expect(where(code, /(?:[:<|&,(]\s*|\bas\s+|=>\s*)any\b(?!\s*[:(])/, text)).toEqual([]);
   });
 
-  it('do not hand on what others export, but for a front door what is in its own folder', () => {
+  it("allows re-exports only in a module's entry file, and only from its own folder", () => {
     // Module entry files, plus the paths that pipeline files of release 0.1.0 import.
     const frontDoor = /^src\/(?:([a-z-]+)\/\1|pipelines\/(?:define|declaration))\.ts$/;
     const reexport = /^export\s+(?:type\s+)?(\*|\{[^}]*\})[^;]*?\bfrom\s*['"](\.[^'"]*)?/gm;
@@ -56,7 +56,7 @@ describe('files', () => {
     expect(found.filter(({ path, named }) => !(named && frontDoor.test(path)))).toEqual([]);
   });
 
-  it('that the documents name are there', () => {
+  it('has every file that the docs mention', () => {
     const there = new Set(files.map(({ path }) => path));
     const named = files
       .filter(({ path }) => path.endsWith('.md'))
@@ -80,7 +80,7 @@ describe('files', () => {
     );
   });
 
-  it('that the documents link to are there, with their headings', () => {
+  it('has no broken links or anchors in the docs', () => {
     const slug = (heading: string): string =>
       heading
         .toLowerCase()
@@ -103,14 +103,14 @@ describe('files', () => {
     expect(broken).toEqual([]);
   });
 
-  it('leave no test out', () => {
+  it('has no test marked only, skip or todo', () => {
     const tests = code.filter(({ path }) => isTest(path));
     expect(where(tests, /\b(?:it|test|describe)\.(?:only|skip|todo)\b/, ({ text }) => codeOf(text))).toEqual(
       [],
     );
   });
 
-  it('name no place of one machine', () => {
+  it('contains no machine-specific absolute path', () => {
     const own = 'test/tree/files.test.ts';
     const places = /(?<![\w.~}-])\/(?:work|root|home|Users)\//;
     expect(
@@ -121,14 +121,14 @@ describe('files', () => {
     ).toEqual([]);
   });
 
-  it('have no download addresses in the lock file', () => {
+  it('has no download URLs in the lock file', () => {
     const lock = files.find(({ path }) => path === 'package-lock.json')?.text ?? '';
     // The portal's entry is a workspace link, not a URL.
     expect(lock).not.toMatch(/"resolved": "(?!portal")/);
     expect(lock).toMatch(/"integrity": "sha512-/);
   });
 
-  it('have every optional dependency in the lock file, of other platforms too', () => {
+  it('lists every optional dependency in the lock file, including those of other platforms', () => {
     // `npm ci` rejects a lock file that lacks one, and npm omits those that its registry does not have.
     const lock = JSON.parse(files.find(({ path }) => path === 'package-lock.json')?.text ?? '{}') as {
       packages: Record<string, { optionalDependencies?: Record<string, string> }>;
@@ -141,8 +141,8 @@ describe('files', () => {
   });
 });
 
-describe('the checks themselves', () => {
-  it('see through comments and strings', () => {
+describe('source scanning helpers', () => {
+  it('ignores comments and strings when looking for `any`', () => {
     expect(codeOf("const a = 'x: any'; // : any\n/* <any> */ const u = 'http://any';").includes('any')).toBe(
       false,
     );
@@ -155,7 +155,7 @@ describe('the checks themselves', () => {
     ).toEqual([]);
   });
 
-  it('read imports over several lines, types and dynamic ones', () => {
+  it('parses multi-line, type-only and dynamic imports', () => {
     const text = `import {\n  a,\n} from './a.ts';\nimport type { B } from "../b.ts";\nimport 'node:fs';\nconst c = import('./c.ts');`;
     expect(importsOf({ path: 'src/x/y.ts', text })).toEqual([
       { from: 'src/x/y.ts', to: 'src/x/a.ts', relative: true, typeOnly: false },

@@ -16,15 +16,15 @@ beforeAll(async () => {
 const under = (folder: string): SourceFile[] => files.filter(({ path }) => path.startsWith(`${folder}/`));
 
 describe('imports', () => {
-  it('flow downwards, through front doors', () => {
+  it('imports only from lower or equal layers, through module entry files', () => {
     expect(under('src').flatMap(importsOf).map(importViolation).filter(Boolean)).toEqual([]);
   });
 
-  it('have no cycles', () => {
+  it('has no import cycles', () => {
     expect(importCycles(files.flatMap(importsOf))).toEqual([]);
   });
 
-  it('of the product use what is installed in production', () => {
+  it('imports only production dependencies in product code', () => {
     const product = [...under('src'), ...under('sandbox')].filter(({ path }) => !isTest(path));
     const foreign = product
       .flatMap(importsOf)
@@ -37,7 +37,7 @@ describe('imports', () => {
     expect(foreign.filter(({ to }) => builtinModules.includes(to))).toEqual([]);
   });
 
-  it('of the pages of the portal stay in its folder and use its own packages', async () => {
+  it("limits the portal's imports to its own folder and packages", async () => {
     const portal = JSON.parse(
       (await readTree(['portal'])).find(({ path }) => path === 'portal/package.json')?.text ?? '{}',
     ) as typeof manifest;
@@ -52,7 +52,7 @@ describe('imports', () => {
     expect(strange.map(({ from, to }) => `${from}: ${to}`)).toEqual([]);
   });
 
-  it('reach every capability through a file of its name', () => {
+  it('gives every capability an entry file named after its folder', () => {
     const layers = new Set(['shared', 'platform', 'lake', 'entry', 'library']);
     const folders = new Set(under('src').map(({ path }) => path.split('/')[1] ?? ''));
     const capabilities = [...folders].filter((folder) => !layers.has(folder));
@@ -61,7 +61,7 @@ describe('imports', () => {
   });
 });
 
-describe('the rules themselves', () => {
+describe('import rules', () => {
   const fault = (from: string, line: string): string | undefined =>
     importViolation(importsOf({ path: from, text: line })[0] ?? expect.unreachable());
 
@@ -81,7 +81,7 @@ describe('the rules themselves', () => {
       "import {\n  b,\n  c,\n} from '../../archive/x.ts';",
       'only src/archive/archive.ts',
     ],
-  ])('%s refuses %s', (from, line, words) => {
+  ])('in %s, rejects %s', (from, line, words) => {
     expect(fault(from, line)).toContain(words);
   });
 
@@ -93,11 +93,11 @@ describe('the rules themselves', () => {
     ['src/entry/a.ts', "import { routes } from '../orders/http.ts';"],
     ['src/entry/a.ts', "load: () => import('../quorum/cli.ts')"],
     ['src/orders/a.pg.test.ts', "import { b } from '../../sandbox/b.ts';"],
-  ])('%s allows %s', (from, line) => {
+  ])('in %s, allows %s', (from, line) => {
     expect(fault(from, line)).toBeUndefined();
   });
 
-  it('find cycles', () => {
+  it('detects import cycles', () => {
     const text = (path: string, to: string): SourceFile => ({ path, text: `import { X } from '${to}';` });
     const ring = [text('src/a.ts', './b.ts'), text('src/b.ts', './c.ts'), text('src/c.ts', './a.ts')];
     expect(importCycles(ring.flatMap(importsOf))).toEqual([['src/a.ts', 'src/b.ts', 'src/c.ts']]);

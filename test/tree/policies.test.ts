@@ -18,7 +18,7 @@ it('policies name columns that their tables have', async () => {
   expect(missing).toEqual([]);
 });
 
-it('reports mask what the policies call personal', async () => {
+it('reports mask every column that the policies mark as personal', async () => {
   const { personal } = ownPolicy(await readPolicies(), archivedOrdersTable);
   const clear = reportKinds.flatMap(({ name }) =>
     (findKind(name)?.columns ?? []).flatMap(({ isKey, sql }) => (isKey ? [sql] : [])),
