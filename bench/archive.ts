@@ -64,15 +64,15 @@ const measured = async (work: () => Promise<void>): Promise<Measured> => {
   };
 };
 
-const told = (what: string, orders: number, { seconds, own, postgres, memory }: Measured): void => {
+const printResult = (what: string, orders: number, { seconds, own, postgres, memory }: Measured): void => {
   const quarter = Math.ceil(memory.length / 4);
-  const most = [0, 1, 2, 3].map((at) =>
+  const peaks = [0, 1, 2, 3].map((at) =>
     Math.max(0, ...memory.slice(at * quarter, (at + 1) * quarter)).toFixed(0),
   );
   const micros = (cpu: number): string => `${((cpu * 1e6) / orders).toFixed(0)} µs`;
   console.log(
     `${what}: ${orders} orders in ${seconds.toFixed(1)} s = ${(orders / seconds).toFixed(0)} orders/s
-  CPU per order: ${micros(own)} here, ${micros(postgres)} in PostgreSQL; peak memory in each quarter of the run: ${most.join(', ')} MB`,
+  CPU per order: ${micros(own)} here, ${micros(postgres)} in PostgreSQL; peak memory in each quarter of the run: ${peaks.join(', ')} MB`,
   );
 };
 
@@ -111,7 +111,7 @@ try {
 
   const items = Number(values.items);
   const delayed = { removeDelayMs: 3_600_000 };
-  told(
+  printResult(
     'the part without DynamoDB (a table that costs nothing; select, transform, hash, Parquet, commit, receipts, read back, compare, prove)',
     items,
     await measured(() =>
@@ -119,12 +119,12 @@ try {
     ),
   );
   await pool.query('UPDATE archive_batches SET remove_after = clock_timestamp()');
-  told(
+  printResult(
     '\nthe removal (read back again, hold against the receipts, record; each call costs nothing)',
     items,
     await measured(() => run('apart', costlessTable(0, ''), { archived: 0, removed: items })),
   );
-  told(
+  printResult(
     '\nboth in one run',
     items,
     await measured(() => run('whole', costlessTable(items, 'all_'), { archived: items, removed: items })),
@@ -155,7 +155,7 @@ try {
       `\ndynalite alone: ${read} orders scanned in ${seconds.toFixed(1)} s (${(read / seconds).toFixed(0)}/s)`,
     );
     const table = withRetries(orders.table, { readUnits: 1e9, writeUnits: 1e9 });
-    told(
+    printResult(
       'dynalite, in another process',
       due,
       await measured(() => run('dynalite', table, { archived: due, removed: due })),

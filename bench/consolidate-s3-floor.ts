@@ -12,7 +12,7 @@ const fetchAll = async ({ origin, paths, connections }: Share): Promise<void> =>
   const lane = (): Promise<void> =>
     new Promise((resolve, reject) => {
       const client = new Client(origin);
-      const ask = (): void => {
+      const requestNext = (): void => {
         const path = paths[next++];
         if (path !== undefined) client.dispatch({ path, method: 'GET' }, handler);
         else client.close().then(resolve, reject);
@@ -23,10 +23,10 @@ const fetchAll = async ({ origin, paths, connections }: Share): Promise<void> =>
           if (status !== 200) reject(new Error(`expected 200, found ${status}`));
         },
         onResponseData: () => {},
-        onResponseEnd: ask,
+        onResponseEnd: requestNext,
         onResponseError: (_, error) => reject(error),
       };
-      ask();
+      requestNext();
     });
   await Promise.all(Array.from({ length: connections }, lane));
 };

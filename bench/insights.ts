@@ -93,7 +93,10 @@ const seconds = async <T>(work: () => Promise<T>): Promise<{ value: T; seconds: 
 };
 
 /** Runs `work` repeatedly and returns the median and maximum duration, in ms. */
-const often = async (work: () => Promise<unknown>, turns = 15): Promise<{ median: number; most: number }> => {
+const timeRepeatedly = async (
+  work: () => Promise<unknown>,
+  turns = 15,
+): Promise<{ median: number; most: number }> => {
   const times: number[] = [];
   for (let turn = 0; turn < turns; turn++) times.push(1_000 * (await seconds(work)).seconds);
   times.sort((a, b) => a - b);
@@ -203,7 +206,7 @@ try {
   const store = await openDirectoryStore(join(scratch, 'store'));
   const lake = openLake({ store, catalog: jdbcCatalog({ db: pool }) });
   const files = await openFileCache({ store, folder: join(scratch, 'files'), maxBytes: 1e10 });
-  const follow = () =>
+  const exportChanges = () =>
     exportDeskChanges({
       pool,
       lake,
@@ -211,7 +214,7 @@ try {
       folder: join(scratch, 'work'),
       signal: new AbortController().signal,
     });
-  const first = await seconds(follow);
+  const first = await seconds(exportChanges);
   const copy = await seconds(() => pool.query(`COPY envelopes TO '${join(scratch, 'floor.csv')}'`));
   console.log(
     `first load ${first.seconds.toFixed(1)} s, ${(first.seconds / copy.seconds).toFixed(1)} times COPY of the table by PostgreSQL alone`,
@@ -220,7 +223,7 @@ try {
     `UPDATE envelopes SET status_envelope = 'falha', motivo_falha = 'cancelada' WHERE envelope_id IN
        (SELECT envelope_id FROM envelopes WHERE status_envelope = 'em_processamento' ORDER BY envelope_id DESC LIMIT 1000)`,
   );
-  const change = await seconds(follow);
+  const change = await seconds(exportChanges);
   console.log(`1,000 changed orders in the lake after ${change.seconds.toFixed(2)} s`);
 
   const month: Period = { from: '2026-10-31', to: '2026-11-29', areas: null };
@@ -235,10 +238,10 @@ try {
       stages: stageFigures,
       adoption: adoptionFigures,
     })) {
-      const { median, most } = await often(() => read(pool, period));
+      const { median, most } = await timeRepeatedly(() => read(pool, period));
       times.push(`${what} ${median.toFixed(0)} ms (most ${most.toFixed(0)})`);
     }
-    const plain = await often(() => ownFigures(pool, period, 'area_id'), 3);
+    const plain = await timeRepeatedly(() => ownFigures(pool, period, 'area_id'), 3);
     console.log(
       `${name}: ${times.join(', ')}; one group by SQL over the orders ${plain.median.toFixed(0)} ms`,
     );
@@ -249,12 +252,12 @@ try {
   const asReader = (...areas: string[]) =>
     guardTables(policies, { ...readers, areas: new Set(areas) }, async () => {});
   for (const view of ['gold.resultado_das_ordens', 'gold.tempo_por_etapa', 'gold.adocao_por_area']) {
-    const ask = (guard?: Guard) => () =>
+    const countRows = (guard?: Guard) => () =>
       Array.fromAsync(engine.query(`SELECT count(*) FROM ${view}`, { guard }));
     const [free, all, one] = [
-      await often(ask(), 5),
-      await often(ask(asReader('*')), 5),
-      await often(ask(asReader('AREA1')), 5),
+      await timeRepeatedly(countRows(), 5),
+      await timeRepeatedly(countRows(asReader('*')), 5),
+      await timeRepeatedly(countRows(asReader('AREA1')), 5),
     ];
     console.log(
       `${view} in DuckDB: ${free.median.toFixed(0)} ms; as somebody who sees all areas ${all.median.toFixed(0)} ms, one of twelve ${one.median.toFixed(0)} ms`,

@@ -59,7 +59,7 @@ const catalogueAnswer = (sql: string): ResultSet | undefined => {
 };
 
 /** Cached responses to the catalogue queries of `lastro migrate plan`, which `run` repeats. */
-const asked = new Map<string, Buffer[]>();
+const catalogueCache = new Map<string, Buffer[]>();
 
 const fromMemory = async (
   sql: string,
@@ -67,10 +67,10 @@ const fromMemory = async (
 ): Promise<Iterable<Buffer> | ResultSet | undefined> => {
   if (/^SELECT .* FROM \[dbo\]\.\[Parcela\]( ORDER BY \[Id\]|;)$/.test(sql))
     return (await openInstalments(sql, rows))();
-  const known = catalogueAnswer(sql) ?? asked.get(sql);
+  const known = catalogueAnswer(sql) ?? catalogueCache.get(sql);
   if (known || !sql.includes(' sys.')) return known;
   const bytes = await Array.fromAsync(resultSetBytes(await ask()));
-  asked.set(sql, bytes);
+  catalogueCache.set(sql, bytes);
   return bytes;
 };
 

@@ -49,7 +49,7 @@ async function* each<Item>(items: Iterable<Item>): AsyncGenerator<Item[]> {
 /**
  * Returns the column type that the query requests. pgloader reads dates as text, and a bigint as a numeric.
  */
-const askedType = (sql: string, name: string, type: string): string =>
+const requestedType = (sql: string, name: string, type: string): string =>
   sql.includes(`convert(varchar(30), [${name}]`)
     ? 'varchar(30)'
     : sql.includes(`cast([${name}] as numeric(20))`)
@@ -63,7 +63,7 @@ const askedType = (sql: string, name: string, type: string): string =>
 export const openInstalments = async (sql: string, rows: number): Promise<() => Iterable<Buffer>> => {
   const columns = instalmentColumns.map(([name, type]) => ({
     name,
-    encoding: encodingOf(askedType(sql, name, type)),
+    encoding: encodingOf(requestedType(sql, name, type)),
   }));
   const block = Array.from({ length: rowsInBlock }, (_, at) => instalment(at + 1));
   const [head = Buffer.alloc(0), ...encoded] = await Array.fromAsync(
@@ -72,9 +72,9 @@ export const openInstalments = async (sql: string, rows: number): Promise<() => 
   const end = encoded.pop() ?? Buffer.alloc(0);
   const body = Buffer.concat(encoded);
   // The `Id` value follows the row token, a length byte and, for a numeric, a sign byte.
-  const before = askedType(sql, 'Id', '') === '' ? 2 : 3;
+  const before = requestedType(sql, 'Id', '') === '' ? 2 : 3;
   let length = 0;
-  const places = encoded.map((row) => {
+  const idOffsets = encoded.map((row) => {
     length += row.length;
     return length - row.length + before;
   });
@@ -82,7 +82,7 @@ export const openInstalments = async (sql: string, rows: number): Promise<() => 
     yield head;
     for (let id = 1; id <= rows; ) {
       const numbered = Buffer.from(body);
-      for (const place of places) numbered.writeUInt32LE(id++, place);
+      for (const place of idOffsets) numbered.writeUInt32LE(id++, place);
       yield numbered;
     }
     yield end;

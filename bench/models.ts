@@ -153,9 +153,16 @@ const decisions = async (): Promise<void> => {
       duration: 10,
       overallRate: 300,
     });
-    const most = await autocannon({ url, method: 'POST', headers, body, connections: 16, duration: 10 });
+    const unthrottled = await autocannon({
+      url,
+      method: 'POST',
+      headers,
+      body,
+      connections: 16,
+      duration: 10,
+    });
     console.log(
-      `  at 300 a second: ${load.latency.p50} ms, 99 of 100 within ${load.latency.p99} ms, ${load.non2xx + load.errors} failed; at most ${most.requests.average.toFixed(0)} a second`,
+      `  at 300 a second: ${load.latency.p50} ms, 99 of 100 within ${load.latency.p99} ms, ${load.non2xx + load.errors} failed; at most ${unthrottled.requests.average.toFixed(0)} a second`,
     );
   } finally {
     await lake.close();

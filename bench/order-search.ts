@@ -47,7 +47,7 @@ try {
   });
   const deps = { db, clock: () => new Date() };
   const page = { limit: 50 };
-  const asked: [string, (who: Principal) => Promise<unknown>][] = [
+  const queries: [string, (who: Principal) => Promise<unknown>][] = [
     ...[
       'aurora',
       'alimentos',
@@ -87,16 +87,16 @@ try {
   process.stdout.write(
     '| asked | every area: median | slowest of 15 | one area: median | slowest |\n|---|--:|--:|--:|--:|\n',
   );
-  for (const [name, ask] of asked) {
+  for (const [name, runQuery] of queries) {
     const cells: string[] = [];
     for (const who of [person(['*']), person(['A3'])]) {
-      const taken: number[] = [];
+      const durations: number[] = [];
       for (let time = 0; time < 15; time++) {
         const start = performance.now();
-        await ask(who);
-        taken.push(performance.now() - start);
+        await runQuery(who);
+        durations.push(performance.now() - start);
       }
-      cells.push(`${quantile(taken, 0.5).toFixed(1)} ms`, `${Math.max(...taken).toFixed(1)} ms`);
+      cells.push(`${quantile(durations, 0.5).toFixed(1)} ms`, `${Math.max(...durations).toFixed(1)} ms`);
     }
     process.stdout.write(`| ${name} | ${cells.join(' | ')} |\n`);
   }

@@ -105,7 +105,7 @@ try {
     `${machine()}; ${rows[0]?.orders.toLocaleString('en')} orders; ${(scriptBytes / 1_000).toFixed(0)} kB of compressed scripts\n\n| | median | slowest | longest task | longest without a new picture |\n|---|--:|--:|--:|--:|\n`,
   );
   for (const [name, all] of taken) {
-    const most = (part: keyof Taken): string => ms(Math.max(...all.map((one) => one[part])));
+    const maxOf = (part: keyof Taken): string => ms(Math.max(...all.map((one) => one[part])));
     const median = ms(
       quantile(
         all.map((one) => one.ms),
@@ -113,7 +113,7 @@ try {
       ),
     );
     process.stdout.write(
-      `| ${name} | ${median} | ${most('ms')} | ${most('taskMs')} | ${most('frameMs')} |\n`,
+      `| ${name} | ${median} | ${maxOf('ms')} | ${maxOf('taskMs')} | ${maxOf('frameMs')} |\n`,
     );
   }
 } finally {

@@ -43,8 +43,8 @@ const typical = async (): Promise<void> => {
   console.log(`  ${(fastest / own).toFixed(1)} times as fast as the fastest of them (goal: 5)`);
 };
 
-const bound = (found: number, most: number | undefined, unit: string): string =>
-  most === undefined ? '' : `${found <= most ? 'within' : 'ABOVE'} ${most} ${unit}`;
+const bound = (found: number, max: number | undefined, unit: string): string =>
+  max === undefined ? '' : `${found <= max ? 'within' : 'ABOVE'} ${max} ${unit}`;
 
 const large = (): void => {
   console.log('\nMany people: each in a process of its own; memory above what the process held before');

@@ -35,7 +35,12 @@ const line = (context: CliContext, text: string): Promise<void> => write(context
  * Sends a request to the running sandbox.
  * @throws ExpectedError if the sandbox is unreachable or rejects the request
  */
-const ask = async (context: CliContext, method: string, path: string, body?: unknown): Promise<unknown> => {
+const callSandbox = async (
+  context: CliContext,
+  method: string,
+  path: string,
+  body?: unknown,
+): Promise<unknown> => {
   const url = `${sandboxAddress(context)}${path}`;
   const response = await fetch(url, {
     method,
@@ -95,7 +100,7 @@ const registerFaults = (sandbox: Command, context: CliContext): void => {
     .option(...jsonOption)
     .addHelpText('after', faultExamples)
     .action(async ({ json }: { json?: boolean }) => {
-      const found = (await ask(context, 'GET', '/sandbox/faults')) as Fault[];
+      const found = (await callSandbox(context, 'GET', '/sandbox/faults')) as Fault[];
       if (json) return line(context, JSON.stringify(found));
       await line(context, found.length === 0 ? 'no faults' : found.map(describe).join('\n'));
     });
@@ -112,7 +117,12 @@ const registerFaults = (sandbox: Command, context: CliContext): void => {
     .option(...jsonOption)
     .action(async (partner: string, kind: string, _: unknown, command: Command) => {
       const { json, ...options } = command.optsWithGlobals<AddOptions & { json?: boolean }>();
-      const fault = (await ask(context, 'POST', '/sandbox/faults', faultOf(partner, kind, options))) as Fault;
+      const fault = (await callSandbox(
+        context,
+        'POST',
+        '/sandbox/faults',
+        faultOf(partner, kind, options),
+      )) as Fault;
       await writeOutput(context, json, fault, describe(fault));
     });
   faults
@@ -121,7 +131,7 @@ const registerFaults = (sandbox: Command, context: CliContext): void => {
     .argument('[id]', 'fault id (default: all)')
     .option(...jsonOption)
     .action(async (id: string | undefined, _: unknown, command: Command) => {
-      await ask(context, 'DELETE', id === undefined ? '/sandbox/faults' : `/sandbox/faults/${id}`);
+      await callSandbox(context, 'DELETE', id === undefined ? '/sandbox/faults' : `/sandbox/faults/${id}`);
       const text = id === undefined ? 'Removed all faults.' : `Removed fault #${id}.`;
       await writeOutput(context, command.optsWithGlobals().json, { cleared: id ?? 'all' }, text);
     });
@@ -148,7 +158,9 @@ export const register: RegisterCommands = (program, context) => {
     .addHelpText('after', '\nExamples:\n  $ npx lastro sandbox calls --company 12ABC34501DE35')
     .action(async ({ company }: { company?: string }) => {
       const query = company === undefined ? '' : `?company=${encodeURIComponent(company)}`;
-      const counts = (await ask(context, 'GET', `/sandbox/calls${query}`)) as ReturnType<Calls['snapshot']>;
+      const counts = (await callSandbox(context, 'GET', `/sandbox/calls${query}`)) as ReturnType<
+        Calls['snapshot']
+      >;
       await line(context, JSON.stringify(counts, null, 2));
     });
 };

@@ -55,7 +55,7 @@ const cutConnection = (response: ServerResponse): void => {
 const page = '<!doctype html><html><body><h1>Manutenção programada</h1></body></html>';
 
 /** The handler for each fault kind. Faults that still process the request call `answer`. */
-const spoilers: Record<
+const faultHandlers: Record<
   SpoilingKind,
   (response: ServerResponse, fault: Fault, answer: () => HttpResponse) => void
 > = {
@@ -126,7 +126,7 @@ export const respondWithFaults = (
   answer: () => HttpResponse,
 ) =>
   fault && fault.kind !== 'latency'
-    ? spoilers[fault.kind](response, fault, answer)
+    ? faultHandlers[fault.kind](response, fault, answer)
     : sendResponse(response, answer());
 
 /** Returns the single-request fault named in the `X-Sandbox-Fault` header, with default options. */

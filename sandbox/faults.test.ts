@@ -51,7 +51,7 @@ const open = (change: Partial<PartnersDeps> = {}) => {
 };
 
 /** A generous `waitFor` timeout, for busy machines. */
-const patient = { timeout: 60_000 };
+const longWait = { timeout: 60_000 };
 
 const call = { requestId: 'req-1' };
 const joint = { company: '12ABC34501DE35', power: 'sign_credit_contract' };
@@ -198,12 +198,12 @@ describe('circuit breaker', () => {
       expect(await metrics.metrics()).toContain('lastro_partner_breaker_state{partner="powers"} 2');
       pause();
       expect(partners.states().powers).toBe('half_open');
-      await vi.waitFor(() => expect(partners.states().powers).toBe('open'), patient);
+      await vi.waitFor(() => expect(partners.states().powers).toBe('open'), longWait);
       expect(sandbox.calls.snapshot().partners.powers.health).toBe(1);
 
       sandbox.faults.remove();
       pause();
-      await vi.waitFor(() => expect(partners.states().powers).toBe('closed'), patient);
+      await vi.waitFor(() => expect(partners.states().powers).toBe('closed'), longWait);
     } finally {
       vi.useRealTimers();
     }
@@ -243,7 +243,7 @@ describe('cancellation and overload', () => {
     sandbox.faults.add({ partner: 'powers', kind: 'timeout' });
     const controller = new AbortController();
     const work = partners.powers(joint, { ...call, signal: controller.signal });
-    await vi.waitFor(() => expect(requests('powers')).toBe(1), patient);
+    await vi.waitFor(() => expect(requests('powers')).toBe(1), longWait);
     controller.abort(new Error('shutting down'));
     await expect(work).rejects.toThrow('shutting down');
   });
@@ -264,7 +264,7 @@ describe('partner isolation', () => {
     const controller = new AbortController();
     const patientCall = { ...call, signal: controller.signal };
     const hanging = Promise.allSettled([1, 2, 3, 4].map(() => partners.powers(joint, patientCall)));
-    await vi.waitFor(() => expect(requests('powers')).toBe(2), patient);
+    await vi.waitFor(() => expect(requests('powers')).toBe(2), longWait);
     const registry = { company: joint.company, documents: ['90000000094'] };
     const answers = await Promise.all([1, 2, 3].map(() => partners.registry(registry, call)));
     expect(answers.map(({ value }) => value[0]?.accountAccess)).toEqual([true, true, true]);

@@ -44,7 +44,7 @@ describe('DynamoDB stand-in', () => {
   });
   afterAll(() => standIn.close());
 
-  const ask = async (
+  const callDynamo = async (
     action: string,
     body: object,
   ): Promise<{ status: number; body: Record<string, unknown> }> => {
@@ -67,7 +67,7 @@ describe('DynamoDB stand-in', () => {
     await standIn.load([order]);
     const Key = { ordem_id: order.ordem_id };
     const remove = (values: object) =>
-      ask('DeleteItem', {
+      callDynamo('DeleteItem', {
         Key,
         ConditionExpression: 'participantes = :p AND versao = :v AND attribute_not_exists(outra)',
         ExpressionAttributeValues: { ':v': order.versao, ...values },
@@ -75,8 +75,8 @@ describe('DynamoDB stand-in', () => {
     const refused = await remove({ ':p': { L: [] } });
     expect(refused.status).toBe(400);
     expect(refused.body.__type).toMatch(/ConditionalCheckFailedException/);
-    expect((await ask('GetItem', { Key })).body.Item).toBeDefined();
+    expect((await callDynamo('GetItem', { Key })).body.Item).toBeDefined();
     expect((await remove({ ':p': order.participantes })).status).toBe(200);
-    expect((await ask('GetItem', { Key })).body.Item).toBeUndefined();
+    expect((await callDynamo('GetItem', { Key })).body.Item).toBeUndefined();
   });
 });

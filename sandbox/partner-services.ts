@@ -64,7 +64,7 @@ const nameOf = (directory: Directory, cnpj: unknown) => {
 
 type Answer = (asked: Asked, directory: Directory, sent: SentNotifications) => HttpResponse;
 
-const answers: Record<SandboxPartner, Answer> = {
+const handlers: Record<SandboxPartner, Answer> = {
   parameters: ({ path }) => {
     const areaId = decodeURIComponent(/^\/v1\/areas\/([^/]+)$/.exec(path)?.[1] ?? '');
     if (areaId === '') return notFound;
@@ -145,7 +145,7 @@ export const handlePartners = async (
   const company = typeof body?.cnpj === 'string' ? body.cnpj : undefined;
   if (company !== undefined) calls.countCompany(partner, company);
   await respondAs(deps, { target: partner, company }, { request, response }, () =>
-    answers[partner]({ path, text, body, request }, directory, sent),
+    handlers[partner]({ path, text, body, request }, directory, sent),
   );
   return true;
 };

@@ -17,7 +17,7 @@ const signedBy = (...keys: NaturalPerson[]): Expectation => ({
   signers: keys.map(cpfOfPerson),
 });
 
-const asked = (
+const personCase = (
   name: string,
   requester: NaturalPerson,
   expect: Expectation,
@@ -28,44 +28,48 @@ const guaranteedBy = (guarantor: NaturalPerson): SandboxRequest => ({ guarantors
 
 /** People who sign for themselves, and guarantors with their spouses. */
 export const personCases: readonly SandboxCase[] = [
-  asked('a person signs alone', 'somebody', signedBy('somebody')),
-  asked('person of 16 with both parents', 'assisted_minor', signedBy('assisted_minor', 'mother', 'father')),
-  asked('person of 16 who is emancipated', 'emancipated_minor', signedBy('emancipated_minor')),
-  asked('person with a curator who assists', 'under_curator', signedBy('under_curator', 'somebody')),
-  asked(
+  personCase('a person signs alone', 'somebody', signedBy('somebody')),
+  personCase(
+    'person of 16 with both parents',
+    'assisted_minor',
+    signedBy('assisted_minor', 'mother', 'father'),
+  ),
+  personCase('person of 16 who is emancipated', 'emancipated_minor', signedBy('emancipated_minor')),
+  personCase('person with a curator who assists', 'under_curator', signedBy('under_curator', 'somebody')),
+  personCase(
     'married guarantor who gives a fiança signs with the spouse',
     'somebody',
     signedBy('somebody', 'husband', 'wife'),
     guaranteedBy('husband'),
   ),
-  asked(
+  personCase(
     'married guarantor who gives an aval on a credit note signs alone',
     'somebody',
     signedBy('somebody', 'husband'),
     { power: 'issue_credit_note', ...guaranteedBy('husband') },
   ),
-  asked(
+  personCase(
     'guarantor whose property is separate by pact signs alone',
     'somebody',
     signedBy('somebody', 'separate_property'),
     guaranteedBy('separate_property'),
   ),
-  asked(
+  personCase(
     'guarantor whose spouse has died signs alone',
     'somebody',
     signedBy('somebody', 'widow_on_record_as_married'),
     guaranteedBy('widow_on_record_as_married'),
   ),
-  asked('person whom the people system does not know', 'stranger', refused('person_unknown'), {
+  personCase('person whom the people system does not know', 'stranger', refused('person_unknown'), {
     amountCents: 500_000_000,
   }),
-  asked('person who has died', 'deceased', refused('person_deceased')),
-  asked('child', 'child', refused('person_incapable')),
-  asked('person of 16 whom nobody assists', 'unassisted_minor', refused('person_incapable')),
-  asked('person who is represented by others', 'represented', refused('person_incapable')),
+  personCase('person who has died', 'deceased', refused('person_deceased')),
+  personCase('child', 'child', refused('person_incapable')),
+  personCase('person of 16 whom nobody assists', 'unassisted_minor', refused('person_incapable')),
+  personCase('person who is represented by others', 'represented', refused('person_incapable')),
 ];
 
-const doubted = (name: string, request: SandboxRequest): UndeterminedCase => ({
+const reviewCase = (name: string, request: SandboxRequest): UndeterminedCase => ({
   name,
   request,
   reason: 'needs_review',
@@ -73,12 +77,12 @@ const doubted = (name: string, request: SandboxRequest): UndeterminedCase => ({
 
 /** Cases that need a review because the people service has incomplete data. */
 export const undeterminedPersons: readonly UndeterminedCase[] = [
-  doubted('person of whom the capacity is not known', requestOf(person('capacity_unknown'))),
-  doubted(
+  reviewCase('person of whom the capacity is not known', requestOf(person('capacity_unknown'))),
+  reviewCase(
     'guarantor of whom it is not known whether they are married',
     requestOf(somebody, guaranteedBy('marriage_unknown')),
   ),
-  doubted(
+  reviewCase(
     'guarantor whose spouse the people system does not know',
     requestOf(somebody, guaranteedBy('wife_of_a_stranger')),
   ),

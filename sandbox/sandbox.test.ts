@@ -25,7 +25,12 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-const ask = async (method: string, path: string, body?: unknown, headers: Record<string, string> = {}) => {
+const callSandbox = async (
+  method: string,
+  path: string,
+  body?: unknown,
+  headers: Record<string, string> = {},
+) => {
   const response = await fetch(`${sandbox.url}${path}`, {
     method,
     headers,
@@ -116,56 +121,60 @@ describe('sandbox token issuer', () => {
 
 describe('sandbox control API', () => {
   it('lists the cases and at least a thousand companies', async () => {
-    expect((await ask('GET', '/sandbox/cases')).body).toEqual(sandboxCases());
-    expect((await ask('GET', '/sandbox/cases/undetermined')).body).toEqual(undeterminedCases());
-    const { body: companies } = await ask('GET', '/sandbox/companies');
+    expect((await callSandbox('GET', '/sandbox/cases')).body).toEqual(sandboxCases());
+    expect((await callSandbox('GET', '/sandbox/cases/undetermined')).body).toEqual(undeterminedCases());
+    const { body: companies } = await callSandbox('GET', '/sandbox/companies');
     expect(companies.length).toBeGreaterThan(1_000);
     expect(companies[0]).toMatchObject({ cnpj: '12ABC34501DE35', demo: 'joint' });
-    expect((await ask('GET', '/sandbox/companies/12ABC34501DE35')).body.nome).toBe('Aurora Alimentos S.A.');
-    expect((await ask('GET', '/sandbox/companies/nobody')).status).toBe(404);
+    expect((await callSandbox('GET', '/sandbox/companies/12ABC34501DE35')).body.nome).toBe(
+      'Aurora Alimentos S.A.',
+    );
+    expect((await callSandbox('GET', '/sandbox/companies/nobody')).status).toBe(404);
   });
 
   it('adds and removes injected faults', async () => {
-    const added = await ask('POST', '/sandbox/faults', {
+    const added = await callSandbox('POST', '/sandbox/faults', {
       partner: 'domains',
       kind: 'error',
       status: 500,
       times: 2,
     });
     expect(added).toMatchObject({ status: 201, body: { partner: 'domains', times: 2 } });
-    expect((await ask('GET', '/dominios/v1/dominios')).status).toBe(500);
-    expect((await ask('GET', '/dominios/v1/saude')).status).toBe(200);
-    expect((await ask('GET', '/sandbox/faults')).body).toMatchObject([{ times: 1 }]);
-    expect((await ask('GET', '/dominios/v1/dominios')).status).toBe(500);
-    expect((await ask('GET', '/dominios/v1/dominios')).status).toBe(200);
-    const kept = await ask('POST', '/sandbox/faults', { partner: '*', kind: 'error' });
-    expect((await ask('GET', '/dominios/v1/saude')).status).toBe(503);
-    expect((await ask('DELETE', `/sandbox/faults/${kept.body.id}`)).status).toBe(204);
-    expect((await ask('GET', '/sandbox/faults')).body).toEqual([]);
-    const wrong = await ask('POST', '/sandbox/faults', { partner: 'nobody', kind: 'error' });
+    expect((await callSandbox('GET', '/dominios/v1/dominios')).status).toBe(500);
+    expect((await callSandbox('GET', '/dominios/v1/saude')).status).toBe(200);
+    expect((await callSandbox('GET', '/sandbox/faults')).body).toMatchObject([{ times: 1 }]);
+    expect((await callSandbox('GET', '/dominios/v1/dominios')).status).toBe(500);
+    expect((await callSandbox('GET', '/dominios/v1/dominios')).status).toBe(200);
+    const kept = await callSandbox('POST', '/sandbox/faults', { partner: '*', kind: 'error' });
+    expect((await callSandbox('GET', '/dominios/v1/saude')).status).toBe(503);
+    expect((await callSandbox('DELETE', `/sandbox/faults/${kept.body.id}`)).status).toBe(204);
+    expect((await callSandbox('GET', '/sandbox/faults')).body).toEqual([]);
+    const wrong = await callSandbox('POST', '/sandbox/faults', { partner: 'nobody', kind: 'error' });
     expect(wrong).toMatchObject({ status: 422, body: { error: expect.stringContaining('partner') } });
   });
 
   it('injects a fault into one request through the X-Sandbox-Fault header', async () => {
-    const spoiled = await ask('GET', '/dominios/v1/dominios', undefined, { 'x-sandbox-fault': 'throttle' });
+    const spoiled = await callSandbox('GET', '/dominios/v1/dominios', undefined, {
+      'x-sandbox-fault': 'throttle',
+    });
     expect(spoiled.status).toBe(429);
-    expect((await ask('GET', '/dominios/v1/dominios')).status).toBe(200);
+    expect((await callSandbox('GET', '/dominios/v1/dominios')).status).toBe(200);
   });
 
   it('counts requests by partner and company', async () => {
     const question = { cnpj: '12ABC34501DE35', poder: 'sign_credit_contract' };
-    await ask('POST', '/poderes/v1/consultas', question);
-    await ask('GET', '/poderes/v1/saude');
-    const { body } = await ask('GET', '/sandbox/calls?company=12ABC34501DE35');
+    await callSandbox('POST', '/poderes/v1/consultas', question);
+    await callSandbox('GET', '/poderes/v1/saude');
+    const { body } = await callSandbox('GET', '/sandbox/calls?company=12ABC34501DE35');
     expect(body.partners.powers).toEqual({ requests: 1, health: 1, spoiled: 0 });
     expect(body.company).toMatchObject({ powers: 1, registry: 0 });
-    await ask('DELETE', '/sandbox/calls');
-    expect((await ask('GET', '/sandbox/calls')).body.partners.powers.requests).toBe(0);
+    await callSandbox('DELETE', '/sandbox/calls');
+    expect((await callSandbox('GET', '/sandbox/calls')).body.partners.powers.requests).toBe(0);
   });
 
   it('stores one notification per idempotency key', async () => {
     const send = (key: string, text: string) =>
-      ask('POST', '/notificacoes/v1/notificacoes', { text }, { 'idempotency-key': key });
+      callSandbox('POST', '/notificacoes/v1/notificacoes', { text }, { 'idempotency-key': key });
     expect([
       await send('a', '1'),
       await send('a', '1'),
@@ -177,31 +186,34 @@ describe('sandbox control API', () => {
       { status: 422 },
       { status: 201, body: { notificacao_id: 'ntf_2' } },
     ]);
-    expect((await ask('GET', '/sandbox/notifications')).body).toMatchObject([
+    expect((await callSandbox('GET', '/sandbox/notifications')).body).toMatchObject([
       { idempotencyKey: 'a', requests: 2, body: { text: '1' } },
       { idempotencyKey: 'b', requests: 1 },
     ]);
-    expect((await ask('GET', '/sandbox/calls')).body.notifications).toEqual({ messages: 2, requests: 4 });
-    expect((await ask('POST', '/notificacoes/v1/notificacoes', {})).status).toBe(400);
+    expect((await callSandbox('GET', '/sandbox/calls')).body.notifications).toEqual({
+      messages: 2,
+      requests: 4,
+    });
+    expect((await callSandbox('POST', '/notificacoes/v1/notificacoes', {})).status).toBe(400);
   });
 
   it('receives webhooks, and fails the requested number of times', async () => {
     const path = '/sandbox/webhooks/area-1';
     const sent = { 'webhook-id': 'msg_1' };
-    expect((await ask('POST', `${path}?status=503&times=1`, 'hello', sent)).status).toBe(503);
-    expect((await ask('POST', `${path}?status=503&times=1`, 'hello', sent)).status).toBe(204);
-    const { body } = await ask('GET', path);
+    expect((await callSandbox('POST', `${path}?status=503&times=1`, 'hello', sent)).status).toBe(503);
+    expect((await callSandbox('POST', `${path}?status=503&times=1`, 'hello', sent)).status).toBe(204);
+    const { body } = await callSandbox('GET', path);
     expect(body).toMatchObject([
       { status: 503, body: 'hello' },
       { status: 204, headers: { 'webhook-id': 'msg_1' } },
     ]);
-    await ask('DELETE', path);
-    expect((await ask('GET', path)).body).toEqual([]);
+    await callSandbox('DELETE', path);
+    expect((await callSandbox('GET', path)).body).toEqual([]);
   });
 
   it('responds with 404 to unknown paths', async () => {
-    expect((await ask('GET', '/nowhere')).status).toBe(404);
-    expect((await ask('GET', '/poderes/v2/consultas')).status).toBe(404);
+    expect((await callSandbox('GET', '/nowhere')).status).toBe(404);
+    expect((await callSandbox('GET', '/poderes/v2/consultas')).status).toBe(404);
   });
 });
 

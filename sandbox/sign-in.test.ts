@@ -41,7 +41,7 @@ const browser = () => {
   };
 };
 
-const asked = (change: Record<string, string> = {}): string =>
+const authorizationUrl = (change: Record<string, string> = {}): string =>
   `${sandbox.issuer}/auth?${new URLSearchParams({
     client_id: 'portal',
     redirect_uri: callback,
@@ -56,7 +56,7 @@ const asked = (change: Record<string, string> = {}): string =>
 
 /** Signs a user in and returns the URL that the issuer redirects to. */
 const signIn = async (person: string, go = browser()): Promise<URL> => {
-  const { to: choice } = await go(asked());
+  const { to: choice } = await go(authorizationUrl());
   let answer = await go(choice, { person });
   while (answer.status === 303 && !answer.to.startsWith(callback)) answer = await go(answer.to);
   expect(answer.status).toBe(303);
@@ -105,7 +105,7 @@ describe('sandbox sign-in', () => {
 
   it('lists the demo users and rejects anyone else', async () => {
     const go = browser();
-    const { to: choice } = await go(asked());
+    const { to: choice } = await go(authorizationUrl());
     const page = await go(choice);
     for (const { name } of demoPeople) expect(page.text).toContain(name);
     expect(await go(choice, { person: 'mallory' })).toMatchObject({ status: 422 });
@@ -114,7 +114,7 @@ describe('sandbox sign-in', () => {
   it('skips the sign-in page while a session is active', async () => {
     const go = browser();
     await signIn('ana.operadora', go);
-    const again = await go(asked());
+    const again = await go(authorizationUrl());
     expect(again.to).toContain(`${callback}?code=`);
   });
 
@@ -129,11 +129,11 @@ describe('sandbox sign-in', () => {
       'https://evil.example/portal/entrar',
       'http://127.0.0.1.evil.example/portal/entrar',
     ])
-      expect(await browser()(asked({ redirect_uri }))).toMatchObject({ status: 400, to: '' });
+      expect(await browser()(authorizationUrl({ redirect_uri }))).toMatchObject({ status: 400, to: '' });
   });
 
   it('requires PKCE for sign-in', async () => {
-    const { to } = await browser()(asked({ code_challenge: '', code_challenge_method: '' }));
+    const { to } = await browser()(authorizationUrl({ code_challenge: '', code_challenge_method: '' }));
     expect(new URL(to).searchParams.get('error')).toBe('invalid_request');
   });
 

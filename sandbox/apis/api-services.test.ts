@@ -24,12 +24,12 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-const ask = async (path: string): Promise<{ status: number; text: string }> => {
+const get = async (path: string): Promise<{ status: number; text: string }> => {
   const response = await fetch(`${sandbox.url}/apis${path}`);
   return { status: response.status, text: await response.text() };
 };
 const rows = async (path: string): Promise<Record<string, unknown>[]> =>
-  JSON.parse((await ask(path)).text) as Record<string, unknown>[];
+  JSON.parse((await get(path)).text) as Record<string, unknown>[];
 
 const sgs = (series: number, from: string, to: string): string =>
   `/sgs/dados/serie/bcdata.sgs.${series}/dados?formato=json&dataInicial=${from}&dataFinal=${to}`;
@@ -39,7 +39,7 @@ const ptax = (from: string, to: string, more = ''): string =>
 
 describe('SGS', () => {
   it('returns dd/mm/yyyy dates and values as strings', async () => {
-    expect((await ask(sgs(11, '02/01/2020', '05/01/2020'))).text).toBe(
+    expect((await get(sgs(11, '02/01/2020', '05/01/2020'))).text).toBe(
       '[{"data":"02/01/2020","valor":"0.017089"},{"data":"03/01/2020","valor":"0.017089"}]',
     );
     expect(await rows(sgs(433, '01/04/2020', '30/04/2020'))).toEqual([
@@ -48,15 +48,15 @@ describe('SGS', () => {
   });
 
   it('responds with 404 to a range without values, and with 406 to over ten years of a daily series', async () => {
-    expect(await ask(sgs(11, '04/01/2020', '05/01/2020'))).toEqual({
+    expect(await get(sgs(11, '04/01/2020', '05/01/2020'))).toEqual({
       status: 404,
       text: '{"erro":{"statusCode":404,"detail":"Value(s) not found"}}',
     });
-    expect((await ask(sgs(11, '01/01/2010', '01/01/2020'))).status).toBe(200);
-    expect((await ask(sgs(11, '01/01/2010', '02/01/2020'))).status).toBe(406);
-    expect((await ask('/sgs/dados/serie/bcdata.sgs.11/dados?formato=json')).status).toBe(406);
-    expect((await ask(sgs(433, '01/01/1990', '31/12/2025'))).status).toBe(200);
-    expect((await ask(sgs(11, '2020-01-01', '02/01/2020'))).status).toBe(400);
+    expect((await get(sgs(11, '01/01/2010', '01/01/2020'))).status).toBe(200);
+    expect((await get(sgs(11, '01/01/2010', '02/01/2020'))).status).toBe(406);
+    expect((await get('/sgs/dados/serie/bcdata.sgs.11/dados?formato=json')).status).toBe(406);
+    expect((await get(sgs(433, '01/01/1990', '31/12/2025'))).status).toBe(200);
+    expect((await get(sgs(11, '2020-01-01', '02/01/2020'))).status).toBe(400);
   });
 
   it('ends a series at the current day, and returns at most the last twenty values', async () => {
@@ -67,7 +67,7 @@ describe('SGS', () => {
       '01/10/2026',
     ]);
     expect(await rows('/sgs/dados/serie/bcdata.sgs.11/dados/ultimos/3')).toHaveLength(3);
-    expect((await ask('/sgs/dados/serie/bcdata.sgs.11/dados/ultimos/21')).status).toBe(400);
+    expect((await get('/sgs/dados/serie/bcdata.sgs.11/dados/ultimos/21')).status).toBe(400);
   });
 
   it('restates or withdraws a value when a change is registered', async () => {
@@ -85,31 +85,31 @@ describe('PTAX', () => {
     'https://was-p.bcnet.bcb.gov.br/olinda/servico/PTAX/versao/v1/odata$metadata#_CotacaoDolarPeriodo';
 
   it('reproduces recorded quirks: two quotes 27 ms apart, none on a weekend, one published days late', async () => {
-    expect((await ask(ptax('04-23-2025', '04-23-2025'))).text).toBe(
+    expect((await get(ptax('04-23-2025', '04-23-2025'))).text).toBe(
       `{"@odata.context":"${context}","value":[{"cotacaoCompra":5.68740,"cotacaoVenda":5.68800,"dataHoraCotacao":"2025-04-23 13:06:30.416"},{"cotacaoCompra":5.68740,"cotacaoVenda":5.68800,"dataHoraCotacao":"2025-04-23 13:06:30.443"}]}`,
     );
-    expect(await ask(ptax('09-26-2026', '09-27-2026'))).toEqual({
+    expect(await get(ptax('09-26-2026', '09-27-2026'))).toEqual({
       status: 200,
       text: `{"@odata.context":"${context}","value":[]}`,
     });
-    expect((await ask(ptax('11-28-1984', '11-28-1984'))).text).toContain('"1984-12-03 11:29:00.0"');
+    expect((await get(ptax('11-28-1984', '11-28-1984'))).text).toContain('"1984-12-03 11:29:00.0"');
   });
 
   it('supports OData options, and drops trailing zeros when $select is used', async () => {
     const week = ['09-26-2026', '10-03-2026'] as const;
-    expect((await ask(ptax(...week, '&$select=cotacaoVenda,dataHoraCotacao&$top=1&$skip=3'))).text).toBe(
+    expect((await get(ptax(...week, '&$select=cotacaoVenda,dataHoraCotacao&$top=1&$skip=3'))).text).toBe(
       `{"@odata.context":"${context}(cotacaoVenda,dataHoraCotacao)","value":[{"cotacaoVenda":5.2079,"dataHoraCotacao":"2026-10-01 13:10:35.4469"}]}`,
     );
     const filtered = JSON.parse(
-      (await ask(ptax(...week, '&$filter=cotacaoVenda gt 5.21&$orderby=cotacaoVenda desc'))).text,
+      (await get(ptax(...week, '&$filter=cotacaoVenda gt 5.21&$orderby=cotacaoVenda desc'))).text,
     ) as { value: { cotacaoVenda: number }[] };
     expect(filtered.value.map(({ cotacaoVenda }) => cotacaoVenda)).toEqual([5.2238, 5.2204, 5.2132]);
-    expect((await ask(ptax(...week, '&$filter=nada eq 1'))).status).toBe(400);
-    expect((await ask(ptax('2026-09-26', '10-03-2026'))).status).toBe(400);
+    expect((await get(ptax(...week, '&$filter=nada eq 1'))).status).toBe(400);
+    expect((await get(ptax('2026-09-26', '10-03-2026'))).status).toBe(400);
   });
 
   it('writes timestamps with one to six fractional digits', async () => {
-    const { value } = JSON.parse((await ask(ptax('01-01-2022', '12-31-2022'))).text) as {
+    const { value } = JSON.parse((await get(ptax('01-01-2022', '12-31-2022'))).text) as {
       value: { dataHoraCotacao: string }[];
     };
     const digits = new Set(value.map(({ dataHoraCotacao }) => dataHoraCotacao.split('.')[1]?.length));
@@ -143,13 +143,13 @@ describe('IBGE and BrasilAPI', () => {
     const days = await rows('/brasilapi/api/feriados/v1/2024');
     expect(days).toHaveLength(14);
     expect(days[1]).toEqual({ date: '2024-02-12', name: 'Carnaval', type: 'national' });
-    expect((await ask('/brasilapi/api/feriados/v1/1899')).status).toBe(404);
+    expect((await get('/brasilapi/api/feriados/v1/1899')).status).toBe(404);
     const banks = await rows('/brasilapi/api/banks/v1');
     expect(banks.filter(({ code }) => code === null).map(({ ispb }) => ispb)).toEqual([
       '00038121',
       '00038166',
     ]);
-    expect((await ask('/brasilapi/api/banks/v1/999')).status).toBe(404);
+    expect((await get('/brasilapi/api/banks/v1/999')).status).toBe(404);
   });
 
   it('computes movable holidays', () => {
@@ -170,7 +170,7 @@ describe('fault injection in the public APIs', () => {
     sandbox.faults.add({ partner: 'sgs', ...fault });
     sandbox.faults.add({ partner: 'ptax', ...fault });
     try {
-      return await ask(of);
+      return await get(of);
     } finally {
       sandbox.faults.remove();
     }
@@ -199,9 +199,9 @@ describe('fault injection in the public APIs', () => {
 
   it('counts injected faults, and applies them only to the named API', async () => {
     sandbox.faults.add({ partner: 'sgs', kind: 'error', times: 1 });
-    expect((await ask('/brasilapi/api/banks/v1')).status).toBe(200);
-    expect((await ask(path)).status).toBe(503);
-    expect((await ask(path)).status).toBe(200);
+    expect((await get('/brasilapi/api/banks/v1')).status).toBe(200);
+    expect((await get(path)).status).toBe(503);
+    expect((await get(path)).status).toBe(200);
     expect(sandbox.calls.snapshot().partners.sgs).toEqual({ requests: 2, health: 0, spoiled: 1 });
   });
 
@@ -209,9 +209,9 @@ describe('fault injection in the public APIs', () => {
     const post = (body: unknown): Promise<Response> =>
       fetch(`${sandbox.url}/sandbox/changes`, { method: 'POST', body: JSON.stringify(body) });
     expect((await post({ api: 'sgs', key: '11/2020-01-02', value: '1.5' })).status).toBe(201);
-    expect((await ask(path)).text).toContain('"1.5"');
+    expect((await get(path)).text).toContain('"1.5"');
     expect((await post({ api: 'sgs', key: 'nothing', value: '1.5' })).status).toBe(422);
     expect((await fetch(`${sandbox.url}/sandbox/changes`, { method: 'DELETE' })).status).toBe(204);
-    expect((await ask(path)).text).toContain('"0.017089"');
+    expect((await get(path)).text).toContain('"0.017089"');
   });
 });

@@ -10,7 +10,7 @@ import { handlePtax } from './ptax.ts';
 import { handleRates } from './rates.ts';
 import { handleSgs } from './sgs.ts';
 
-const answers: Record<SandboxApi, ApiHandler> = {
+const handlers: Record<SandboxApi, ApiHandler> = {
   sgs: handleSgs,
   ptax: handlePtax,
   ibge: handleIbge,
@@ -45,7 +45,7 @@ export const handleApis = async (
     if (request.method !== 'GET') return readOnly;
     const path = decodeURIComponent(url.pathname.slice(`/apis/${api}`.length));
     const today = deps.clock().toISOString().slice(0, 10);
-    return answers[api]({ path, query: url.searchParams, changes: deps.changes, today }) ?? notFound;
+    return handlers[api]({ path, query: url.searchParams, changes: deps.changes, today }) ?? notFound;
   });
   return true;
 };

@@ -43,13 +43,13 @@ const changed = <Item>(
   keyOf: (item: Item) => string,
   belongs: (key: string) => boolean,
 ): unknown[] => {
-  const told = changes.of('brasilapi').filter(([key]) => belongs(key));
+  const overrides = changes.of('brasilapi').filter(([key]) => belongs(key));
   // A day can have two holidays, and a change for that day replaces both.
   const kept = items
-    .filter((item) => !told.some(([key]) => key === keyOf(item)))
+    .filter((item) => !overrides.some(([key]) => key === keyOf(item)))
     .map((item): [string, unknown] => [keyOf(item), item]);
-  const said = told.filter(([, value]) => value !== null);
-  return [...kept, ...said].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, item]) => item);
+  const replacements = overrides.filter(([, value]) => value !== null);
+  return [...kept, ...replacements].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, item]) => item);
 };
 
 /** BrasilAPI: `/api/feriados/v1/{year}`, `/api/banks/v1`, `/api/banks/v1/{code}`. */

@@ -29,8 +29,8 @@ export const quotaOf = (group: GeneratedGroup, numero: number): GeneratedQuota =
   const [first, second, third, last] = [number(), number(), number(), number()].map(hex);
   // Each assembly has two winners: one by draw and one by bid.
   const na = Math.ceil(numero / 2);
-  const most = Math.min(24, Math.floor(group.prazo * 0.35), group.prazo - na - 1);
-  const quitadas = numero % 2 === 0 && most > 0 ? made.int(1, most) : 0;
+  const maxPaidByBid = Math.min(24, Math.floor(group.prazo * 0.35), group.prazo - na - 1);
+  const quitadas = numero % 2 === 0 && maxPaidByBid > 0 ? made.int(1, maxPaidByBid) : 0;
   const won = na <= group.realizadas;
   return {
     numero,

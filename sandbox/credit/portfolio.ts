@@ -71,8 +71,7 @@ const uniform = (numbers: Random): number => numbers.int(0, 999_999) / 1_000_000
 const normal = (numbers: Random): number =>
   Math.sqrt(3) * (uniform(numbers) + uniform(numbers) + uniform(numbers) + uniform(numbers) - 2);
 
-const between = (least: number, value: number, most: number): number =>
-  Math.min(most, Math.max(least, value));
+const clamp = (min: number, value: number, max: number): number => Math.min(max, Math.max(min, value));
 const round = (value: number, digits: number): number => Number(value.toFixed(digits));
 
 /**
@@ -93,7 +92,7 @@ const makeCompany = (day: Day, numbers: Random) => {
   const revenue = Math.round(Math.exp(11 + 0.8 * normal(numbers)));
   const months = numbers.int(6, 240);
   const late = Math.max(0, Math.round(-0.9 * quality + 1.1 * normal(numbers) - 0.3));
-  const used = round(between(0, 0.5 - 0.18 * quality + 0.2 * normal(numbers), 1), 2);
+  const used = round(clamp(0, 0.5 - 0.18 * quality + 0.2 * normal(numbers), 1), 2);
   const amount = Math.round((revenue * (0.5 + 2.5 * uniform(numbers))) / 100) * 100;
   const isShocked = day >= shockFrom;
   const sectorOdds = isShocked && (sector === 'comercio' || sector === 'construcao') ? 2 : 0;
@@ -147,7 +146,7 @@ const makeCase = (day: Day, number: number): CreditCase => {
   const company = makeCompany(day, numbers);
   const { quality, sector, revenue, months, late, used, amount } = company;
   const id = `${day.replaceAll('-', '')}-${String(number).padStart(3, '0')}`;
-  const score = Math.round(between(1, 550 + 90 * quality + 70 * normal(numbers), 999));
+  const score = Math.round(clamp(1, 550 + 90 * quality + 70 * normal(numbers), 999));
   const application: Application = {
     proposta_id: `p-${id}`,
     empresa_id: `e-${id}`,
@@ -166,7 +165,7 @@ const makeCase = (day: Day, number: number): CreditCase => {
     empresa_id,
     data_referencia: addDays(day, speaksOf),
     data_conhecimento: addDays(day, known),
-    pontuacao_bureau: Math.round(between(1, points, 999)),
+    pontuacao_bureau: Math.round(clamp(1, points, 999)),
     atrasos_12m: late,
     consultas_3m: numbers.int(0, 2 + Math.min(late, 4)),
   });
@@ -182,7 +181,7 @@ const makeCase = (day: Day, number: number): CreditCase => {
             empresa_id,
             data_referencia: addDays(day, -1),
             uso_limite: used,
-            dias_de_caixa: round(between(0, 12 + 5 * quality + 6 * normal(numbers), 90), 1),
+            dias_de_caixa: round(clamp(0, 12 + 5 * quality + 6 * normal(numbers), 90), 1),
           },
         ]
       : [],

@@ -25,7 +25,7 @@ const conditionSql = async (db: Db, object: number, definition: string): Promise
 const listSql = (names: readonly string[]): string =>
   names.length === 0 ? '' : `(${names.map(nameSql).join(', ')})`;
 
-const noteIndex = (
+const recordIndex = (
   db: Db,
   object: number,
   { name, kind, type, columns, included, filter }: DeclaredIndex,
@@ -59,7 +59,7 @@ export const createIndex = async (db: Db, path: readonly string[], index: Declar
       db,
       `${head} ON ${pathSql(path)} ${listSql(index.columns)} NULLS NOT DISTINCT${index.filter ? ` WHERE ${filter}` : ''}`,
     );
-  await noteIndex(db, object, index);
+  await recordIndex(db, object, index);
 };
 
 /** Emulates `ALTER INDEX … DISABLE`. */
@@ -72,7 +72,7 @@ export const disableIndex = async (db: Db, path: readonly string[], name: string
   ]);
 };
 
-const noteForeignKey = async (
+const recordForeignKey = async (
   db: Db,
   object: number,
   name: string,
@@ -136,10 +136,10 @@ export const addConstraint = async (
     await add(
       `FOREIGN KEY ${listSql(columns)} REFERENCES ${pathSql(references.table)} ${listSql(references.columns)}${action}${validity}`,
     );
-    await noteForeignKey(db, object, name, constraint);
+    await recordForeignKey(db, object, name, constraint);
   } else {
     await add(`${kind === 'unique' ? 'UNIQUE NULLS NOT DISTINCT' : kind} ${listSql(columns)}`);
-    await noteIndex(db, object, {
+    await recordIndex(db, object, {
       name,
       kind: kind === 'unique' ? kind : 'primary key',
       type: 2,

@@ -140,7 +140,7 @@ const sendAnswer = async (
   packetSize: number,
   parts: AsyncIterable<Buffer> | Iterable<Buffer>,
 ): Promise<void> => {
-  const most = packetSize - 8;
+  const maxBodyBytes = packetSize - 8;
   const send = async (body: Buffer, isLast: boolean): Promise<void> => {
     const header = Buffer.of(packet.answer, isLast ? 1 : 0, 0, 0, 0, 0, 1, 0);
     header.writeUInt16BE(body.length + 8, 2);
@@ -154,7 +154,8 @@ const sendAnswer = async (
   for await (const part of parts) {
     waiting = Buffer.concat([waiting, part]);
     let at = 0;
-    for (; waiting.length - at > most; at += most) await send(waiting.subarray(at, at + most), false);
+    for (; waiting.length - at > maxBodyBytes; at += maxBodyBytes)
+      await send(waiting.subarray(at, at + maxBodyBytes), false);
     waiting = waiting.subarray(at);
   }
   await send(waiting, true);
@@ -209,16 +210,16 @@ export const serveTds = async ({
         isEncrypted = wantsEncryption(body);
         await sendAnswer(socket, packetSize, [preloginAnswer]);
       } else if (type === packet.login) {
-        const asked = Math.min(32_767, body.readUInt32LE(8) || 4_096);
+        const requestedSize = Math.min(32_767, body.readUInt32LE(8) || 4_096);
         onLogin?.({
-          packetSize: asked,
+          packetSize: requestedSize,
           wantsEncryption: isEncrypted,
           isReadOnlyIntent: ((body[26] ?? 0) & 0x20) !== 0,
         });
         // The limit for encrypted connections ("network packet size").
-        if (isEncrypted && asked > 16_383) return void socket.destroy();
-        await sendAnswer(socket, packetSize, [loginAnswer(asked)]);
-        packetSize = asked;
+        if (isEncrypted && requestedSize > 16_383) return void socket.destroy();
+        await sendAnswer(socket, packetSize, [loginAnswer(requestedSize)]);
+        packetSize = requestedSize;
       } else if (type === packet.batch) await sendAnswer(socket, packetSize, answerBatch(body));
     }
   };

@@ -32,7 +32,7 @@ const sizesOf = (type: string): { max_length: number; precision: number; scale: 
 type NotedColumn = StoredColumn &
   Partial<Pick<DeclaredColumn, 'nullable' | 'features'>> & { readonly isUnpadded?: boolean };
 
-const noteColumns = (db: Db, object: number, columns: readonly NotedColumn[]): Promise<unknown> => {
+const recordColumns = (db: Db, object: number, columns: readonly NotedColumn[]): Promise<unknown> => {
   const rows = columns.map(({ name, type, collation, nullable = true, features = [], isUnpadded }, at) => {
     const base = partsOf(type).name.replace('rowversion', 'timestamp');
     const number = typeNumbers[isUnpadded ? 'char' : base] ?? 0;
@@ -125,7 +125,7 @@ export const createTable = async (db: Db, table: DeclaredTable): Promise<void> =
     `CREATE TABLE ${pathSql(path)} (${columns.map((column) => columnSql(column, columns)).join(', ')})`,
   );
   const object = await registerObject(db, { path, type: 'U' });
-  await noteColumns(db, object, columns);
+  await recordColumns(db, object, columns);
   for (const { name, computed, features, identity, default: value } of columns) {
     if (value !== undefined) await setDefault(db, path, name, value);
     if (computed !== undefined)
@@ -188,6 +188,6 @@ export const createView = async (
   const isExact = query && (await tryToEmulate(db, `CREATE VIEW ${pathSql(path)} (${list}) AS ${query.sql}`));
   const columns = isExact ? typed : await createRoughView(db, path, body);
   const object = await registerObject(db, { path, type: 'V', definition: statement });
-  await noteColumns(db, object, columns);
+  await recordColumns(db, object, columns);
   await db.query('INSERT INTO sys.sql_modules SELECT $1, ansi_nulls::integer FROM sys.state', [object]);
 };

@@ -121,18 +121,18 @@ const calmWorld = (seed: number): Promise<World> =>
     return wholeWorld(fixture);
   });
 
-const owedFeedback = async (pool: Pool): Promise<string[]> => {
+const expectedFeedback = async (pool: Pool): Promise<string[]> => {
   const { rows } = await pool.query<{ commit_id: string }>(
     'SELECT commit_id FROM consolidate_batches WHERE documents > 0',
   );
   return rows.map(({ commit_id }) => commit_id);
 };
 
-const settle = async (fixture: ConsolidateFixture, pool: Pool): Promise<Omit<Crashed, 'calm'>> => {
+const finishRun = async (fixture: ConsolidateFixture, pool: Pool): Promise<Omit<Crashed, 'calm'>> => {
   await fixture.run(deps);
   const stormy = await wholeWorld(fixture);
   const sent = [...(await deliverAll(pool)), ...(await deliverAll(pool))];
-  return { stormy, feedback: { sent, owed: await owedFeedback(pool) } };
+  return { stormy, feedback: { sent, owed: await expectedFeedback(pool) } };
 };
 
 /** Runs a consolidation with up to four crashes at seeded failpoints, then to completion. */
@@ -144,7 +144,7 @@ export const crashSeed = async (seed: number): Promise<Crashed> => {
     for (let kill = 0; kill < 4; kill++) {
       if (await attempt(fixture, { url, admin, dieAt: 1 + Math.floor(next() * 9) })) break;
     }
-    return settle(fixture, admin);
+    return finishRun(fixture, admin);
   });
   return { calm, ...after };
 };
@@ -162,7 +162,7 @@ export const killedRun = async (
     await fillInbox(fixture, seed);
     const killed = await killsItself('consolidate-process.ts', [url, fixture.folder, point, String(nth)]);
     await expireLeases(admin);
-    return { killed, ...(await settle(fixture, admin)) };
+    return { killed, ...(await finishRun(fixture, admin)) };
   });
   return { calm, ...after };
 };

@@ -21,18 +21,18 @@ describe('database network failures', () => {
     const load = placeSteadily(desk, 8, expected);
     try {
       // Outage durations in seconds. 0 only resets the connections.
-      for (const away of [0, 0, 5, 40, 0, 12, 0]) {
+      for (const outageSeconds of [0, 0, 5, 40, 0, 12, 0]) {
         const before = load.taken.length;
         await eventually('orders', async () => load.taken.length > before + 20 || undefined);
-        if (away === 0) proxy.reset();
+        if (outageSeconds === 0) proxy.reset();
         else {
           proxy.lose();
-          await sleep(away * 1_000);
+          await sleep(outageSeconds * 1_000);
           proxy.comeBack();
         }
         const backAt = performance.now();
         const again = await eventually('another order', async () => load.taken.find((at) => at > backAt));
-        expect(again - backAt, `after ${away} s`).toBeLessThan(30_000);
+        expect(again - backAt, `after ${outageSeconds} s`).toBeLessThan(30_000);
       }
       await load.stop();
       expect([...load.statuses.keys()].filter((status) => ![201, 409, 503].includes(status))).toEqual([]);

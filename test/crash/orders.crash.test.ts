@@ -26,9 +26,9 @@ describe('orders under crashes', () => {
     await placeMany(desk, 200, expected);
     const points = [...assemblyFailpoints, ...notificationFailpoints];
     let seed = 20_261_122;
-    const upTo = (most: number): number => {
+    const upTo = (max: number): number => {
       seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31;
-      return 1 + (seed % most);
+      return 1 + (seed % max);
     };
     for (const point of [...points, ...points, ...points]) {
       const worker = await startWorkerProcess(desk, { point, at: upTo(4) });

@@ -63,7 +63,7 @@ const shuffled = (readings: readonly Reading[], seed: number): Reading[] =>
  * A fixed example with changed, withdrawn and non-numeric values, fetched three times. Seed 15 replays the
  * last fetch first.
  */
-const telling: Recording = {
+const fixedExample: Recording = {
   publications: [
     { day: 0, value: '1.10', at: 0 },
     { day: 0, value: '2.20', at: 5 },
@@ -121,7 +121,7 @@ export const replaysAgree = async ({
       }),
       {
         numRuns,
-        examples: [[{ ...telling, readings: telling.readings.slice(-maxReadings) }, 15]],
+        examples: [[{ ...fixedExample, readings: fixedExample.readings.slice(-maxReadings) }, 15]],
         endOnFailure: true,
       },
     );

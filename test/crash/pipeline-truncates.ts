@@ -65,7 +65,7 @@ const stateOf = (changes: readonly Op[]): [number, number][] => {
 };
 
 /** A fixed example: over three days, rows are deleted and reinserted around truncations. */
-const telling: Op[][] = [
+const fixedExample: Op[][] = [
   [
     { op: 'insert', id: 1, valor: 1 },
     { op: 'insert', id: 2, valor: 2 },
@@ -121,7 +121,7 @@ export const truncatesAgree = async (numRuns: number): Promise<void> => {
           expect(await shown()).toEqual(merged);
         },
       ),
-      { numRuns, examples: [[telling]], endOnFailure: true },
+      { numRuns, examples: [[fixedExample]], endOnFailure: true },
     );
   } finally {
     await fixture.close();

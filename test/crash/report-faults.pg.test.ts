@@ -50,7 +50,7 @@ const runUntil = async (deps: RunDeps, point: string | undefined): Promise<Stuck
 };
 
 /** Wraps a pool so that the nth COMMIT succeeds but its response is lost. */
-const losingAnswers = (pool: pg.Pool, nth: number): pg.Pool => {
+const losingCommitResponse = (pool: pg.Pool, nth: number): pg.Pool => {
   let commits = 0;
   return new Proxy(pool, {
     get: (target, name) => {
@@ -107,7 +107,7 @@ describe('report crashes', () => {
         }
         if (lostAnswer !== undefined)
           await runReport(
-            { ...fixture.deps, db: losingAnswers(fixture.deps.db, lostAnswer) },
+            { ...fixture.deps, db: losingCommitResponse(fixture.deps.db, lostAnswer) },
             { signal },
           ).catch(() => {});
         await fixture.claimsRunOut();

@@ -132,7 +132,7 @@ const tablesInGlue = async (DatabaseName: string) => {
 const denials = (): string[] => moto.requests.filter((line) => line.includes('" 403 '));
 
 /** Polls for up to five minutes, because the worker exports and publishes only once a minute. */
-const patiently = <T>(look: () => Promise<T>): Promise<T> =>
+const waitLong = <T>(look: () => Promise<T>): Promise<T> =>
   vi.waitFor(look, { timeout: 300_000, interval: 1_000 });
 
 describe('Lastro on the Terraform module, with IAM enforced', () => {
@@ -143,14 +143,14 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
   it('decides an order and delivers the result to SQS', async () => {
     const { orderKey } = await callApi('/v1/orders', 'orders:write', orderOf('alone'));
     expect(orderKey).toEqual(expect.any(String));
-    await patiently(async () =>
+    await waitLong(async () =>
       expect(await callApi(`/v1/orders/${orderKey}`, 'orders:read')).toMatchObject({ verdict: 'quorum' }),
     );
     const receive = new ReceiveMessageCommand({
       QueueUrl: outputs.results_queue_url,
       MaxNumberOfMessages: 10,
     });
-    await patiently(async () => {
+    await waitLong(async () => {
       const { Messages = [] } = await new SQSClient(as('tester')).send(receive);
       expect(Messages.map(({ Body }) => JSON.parse(Body))).toContainEqual(
         expect.objectContaining({ orderKey, areaId: 'CRD01' }),
@@ -196,7 +196,7 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
   });
 
   it('publishes the tables of the first order to Glue, and the API queries them', async () => {
-    const tables = await patiently(async () => {
+    const tables = await waitLong(async () => {
       const found = await tablesInGlue('gold');
       expect(Object.keys(found)).toEqual(expect.arrayContaining([...deployment.first_order_tables]));
       return found;
@@ -227,6 +227,6 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
     ])
       await expect(attempt()).rejects.toMatchObject({ $metadata: { httpStatusCode: 403 } });
     // This also shows that the previous test can find a denial in the log.
-    await patiently(async () => expect(denials()).toHaveLength(4));
+    await waitLong(async () => expect(denials()).toHaveLength(4));
   });
 });

@@ -44,7 +44,7 @@ export const openAlertWatch = async ({
 }): Promise<AlertWatch> => {
   const file = new URL('../../monitoring/rules.yml', import.meta.url);
   let now = Date.now();
-  let told: string[] = [];
+  let notifications: string[] = [];
   const watch = openWatch({
     db,
     metrics,
@@ -59,18 +59,18 @@ export const openAlertWatch = async ({
     publicUrl: 'https://desk.example',
     sendWebhook: async () => {},
     clock: () => new Date(now),
-    sendMail: async ({ to, subject }) => void told.push(`${to.split('@')[0]} ${subject}`),
+    sendMail: async ({ to, subject }) => void notifications.push(`${to.split('@')[0]} ${subject}`),
   });
   return {
     notifiedWithinAMinute: async (laterMs = 0) => {
-      told = [];
+      notifications = [];
       // Run only every second round of the minute, because each round collects all metrics.
       for (const ms of [laterMs + 2 * evaluationIntervalMs, 2 * evaluationIntervalMs]) {
         now += ms;
         pass(ms);
         await watch.round();
       }
-      return told;
+      return notifications;
     },
     close: watch.close,
   };

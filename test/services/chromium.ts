@@ -5,7 +5,7 @@ import { type Browser, chromium } from 'playwright-core';
  * Candidate Chromium paths: `CHROMIUM`, then the Debian and macOS locations. The headless shell is a third
  * cheaper per page.
  */
-const places = [
+const candidatePaths = [
   process.env.CHROMIUM,
   '/usr/bin/chromium-headless-shell',
   '/usr/bin/chromium',
@@ -14,7 +14,7 @@ const places = [
 ];
 
 const executable = (): string | undefined =>
-  places.find((path): path is string => path !== undefined && path !== '' && existsSync(path));
+  candidatePaths.find((path): path is string => path !== undefined && path !== '' && existsSync(path));
 
 /** Returns the reason to skip browser tests, or undefined if Chromium is installed. */
 export const chromiumMissing = (): string | undefined =>

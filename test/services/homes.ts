@@ -78,7 +78,7 @@ export const workOnHomes = async ({
     });
 
   const callbackUrl = `${desk.sandbox.url}/sandbox/webhooks/homes`;
-  const settle = async (index: number): Promise<OrderView> => {
+  const placeAndDecide = async (index: number): Promise<OrderView> => {
     const needsReview = index % 2 === 1;
     const request = orderOf(needsReview ? 'other_reservation' : 'alone', { callbackUrl });
     const order = await call(index, 'POST', '/v1/orders', area, request);
@@ -92,7 +92,7 @@ export const workOnHomes = async ({
     }
     return until(index, order, isDecided);
   };
-  const decided = await Promise.all(Array.from({ length: orders }, (_, index) => settle(index)));
+  const decided = await Promise.all(Array.from({ length: orders }, (_, index) => placeAndDecide(index)));
   expect(new Set(decided.map(({ verdict }) => verdict))).toEqual(new Set(['quorum']));
 
   for (const api of apis) {

@@ -61,7 +61,7 @@ const asText = (drawn: string): string =>
  * Detects right-to-left text. PDF readers reorder it, so such rows are compared regardless of character
  * order.
  */
-const isTurned = (text: string): boolean => /\p{Script=Hebrew}/u.test(text);
+const isRightToLeft = (text: string): boolean => /\p{Script=Hebrew}/u.test(text);
 const characters = (text: string): string => [...text].sort().join('');
 
 /** Sorts rows by creation time, then order id, then position within the order. */
@@ -124,7 +124,7 @@ export const reportPdfSuite = (
           const drawn = asText(found[at]?.replace(/Total:\d+orde.*/, '') ?? '');
           const wanted = onPaper(row, columns, nameOf);
           const document = json === undefined ? '' : (row[json] ?? '').replaceAll(/\s/g, '');
-          if (isTurned(wanted) || isTurned(document))
+          if (isRightToLeft(wanted) || isRightToLeft(document))
             expect(characters(drawn)).toBe(characters(wanted + document.replaceAll('#', '')));
           else {
             // The JSON document is always the last column.

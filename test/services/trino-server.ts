@@ -242,7 +242,7 @@ const untilStarted = async (url: string, nodes: readonly ChildProcess[], home: s
       throw new Error(
         `Trino ended while starting: ${(await readFile(join(home, `node-${ended}.log`), 'utf8')).slice(-2_000)}`,
       );
-    if ((await hasNodes(url, nodes.length)) && (await answersQueries(url))) return;
+    if ((await hasNodes(url, nodes.length)) && (await canReadTables(url))) return;
     await sleep(1_000);
   }
   throw new Error('Trino did not start within five minutes');
@@ -260,7 +260,7 @@ const hasNodes = async (url: string, count: number): Promise<boolean> =>
  * Returns whether Trino can read a table. Just after startup it has not registered itself as a worker, so
  * only trivial queries succeed.
  */
-const answersQueries = async (url: string): Promise<boolean> => {
+const canReadTables = async (url: string): Promise<boolean> => {
   const named = await ask(
     url,
     "SELECT table_schema, table_name FROM lake.information_schema.tables WHERE table_schema <> 'information_schema' LIMIT 1",
