@@ -105,7 +105,7 @@ export const catalogueSql = `
   CREATE FUNCTION sys.databasepropertyex(text, text) RETURNS text LANGUAGE sql 
     RETURN (SELECT CASE $2 WHEN 'Collation' THEN '${defaultCollation}'
       WHEN 'Updateability' THEN CASE WHEN is_read_only OR is_replica THEN 'READ_ONLY' ELSE 'READ_WRITE' END END FROM sys.state);
-  -- Of a datetimeoffset, which is kept as text: '2026-12-17 10:00:00 -03:00'.
+  -- The UTC offset in minutes of a datetimeoffset, which is stored as text: '2026-12-17 10:00:00 -03:00'.
   CREATE FUNCTION sys.offset_minutes(text) RETURNS integer LANGUAGE sql IMMUTABLE
     RETURN extract(epoch FROM right($1, 6)::interval) / 60;
   CREATE FUNCTION sys.datalength(bytea) RETURNS integer LANGUAGE sql RETURN octet_length($1);
@@ -139,7 +139,7 @@ export const catalogueAdditionsSql = `
     SELECT *, (object_id IN (TABLE sys.memory_optimized))::integer AS is_memory_optimized FROM sys.objects WHERE type = 'U';
   CREATE OR REPLACE VIEW sys.databases AS SELECT sys.db_id() AS database_id, allows_snapshots::integer AS snapshot_isolation_state,
     is_read_only::integer, 0 AS is_in_standby, NULL::integer AS source_database_id, compatibility_level FROM sys.state;
-  -- A sql_variant is stored as text, whose form tells its base type.
+  -- A sql_variant is stored as text, and its base type is inferred from the format.
   CREATE OR REPLACE FUNCTION sys.sql_variant_property(text, text) RETURNS text LANGUAGE sql STRICT
     RETURN CASE WHEN $1 ~ '^-?\\d{1,9}$' THEN 'int' WHEN $1 ~ '^-?\\d+\\.\\d{4}$' THEN 'money' WHEN $1 ~ '^-?\\d[.\\d]*e-?\\d+$' THEN 'float'
       WHEN $1 ~ '^\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d\\.\\d{3}$' THEN 'datetime' ELSE 'nvarchar' END;

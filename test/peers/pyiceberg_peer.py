@@ -1,4 +1,4 @@
-"""PyIceberg as the other engine on our tables: one command a call, JSON on standard output.
+"""Runs one PyIceberg command on Lastro's tables and prints the result as JSON.
 
 usage: pyiceberg_peer.py CATALOG_URI WAREHOUSE COMMAND TABLE [ARGUMENT]
 """
@@ -32,7 +32,7 @@ def shown(value):
 def main():
     uri, warehouse, command, name = sys.argv[1:5]
     argument = sys.argv[5] if len(sys.argv) > 5 else None
-    # The catalog's tables are there already: PyIceberg must take the rows as they are.
+    # Lastro has already created the catalog's tables, so PyIceberg must not initialise them.
     catalog = SqlCatalog("lastro", uri=uri, warehouse=warehouse, init_catalog_tables="false")
     if command == "create":
         schema = Schema(
