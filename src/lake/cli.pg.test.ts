@@ -193,7 +193,7 @@ describe('lastro tables and table', () => {
     await expect(lastro(['table', 'rollback', 'desk.ordens', '--to', '1'])).rejects.toMatchObject({
       exitCode: 2,
     });
-    // The later snapshot is still there, but not on the table's line any more.
+    // The later snapshot still exists, but is no longer an ancestor of the current one.
     await expect(
       lastro(['table', 'rollback', 'desk.ordens', '--to', snapshots[1] ?? '']),
     ).rejects.toMatchObject({ exitCode: 2 });

@@ -74,7 +74,7 @@ export type Change = Pick<CommitOptions, 'forgetBounds' | 'summary'> & {
     | { readonly table: Table | string; readonly revert: string }
   );
 
-/** By table name. A table that the commit left unchanged has no entry. */
+/** Results keyed by table name. A table that the commit left unchanged has no entry. */
 export type CommitResult = {
   readonly snapshots: Readonly<Record<string, string>>;
   readonly deletedRows: Readonly<Record<string, number>>;
@@ -124,7 +124,8 @@ export async function commit<T>(
       snapshots[name] = applied.snapshotId;
       if (applied.deletedRows !== undefined) deletedRows[name] = applied.deletedRows;
     }
-    // After all tables: a writer that waits for a table must not hold the marks that the table's holder needs.
+    // Mark models stale only after all tables are locked: holding these rows while waiting for a table could
+    // deadlock with that table's writer.
     for (const change of request.branch === undefined ? ordered : []) {
       if (nameOf(change) in snapshots) await markStale(tx, nameOf(change), change.groups);
     }
@@ -136,7 +137,10 @@ export async function commit<T>(
 const nameOf = ({ table }: Change): string =>
   typeof table === 'string' ? table : formatTableName(table.name);
 
-/** A second change with the same table and id would be dropped silently as a repetition of the first. */
+/**
+ * Sorts the changes by table name. Throws if two share a table and an id, because the second would be
+ * silently skipped as a duplicate.
+ */
 const inTableOrder = (request: CommitRequest, changes: readonly Change[]): Change[] => {
   const seen = new Set<string>();
   for (const change of changes) {
@@ -182,7 +186,7 @@ const apply = async (lake: Lake, change: Change, options: CommitOptions): Promis
       change.replace === 'all'
         ? (await tableFiles(lake, basis)).filter(({ content }) => content === 'data')
         : change.replace;
-    // A summary is information even without files.
+    // A change with a summary is committed even if it has no files.
     if (remove.length === 0 && add.length === 0 && !change.summary) return null;
     return overwriteFiles(lake, name, { basis, remove, add }, options);
   }

@@ -17,8 +17,8 @@ export type PinnedFiles = Disposable & {
 /** Remote objects as local files for DuckDB, in a bounded folder. For a directory store: the files themselves, no copy. */
 export type FileCache = {
   /**
-   * Makes the locations local and keeps them there until `release`, or the end of the scope that has them by `using`.
-   * @throws Error when those held together do not fit the bound
+   * Downloads the files and pins them in the cache until `release` is called or the `using` scope ends.
+   * @throws Error if the pinned files together exceed the cache size
    */
   readonly hold: (locations: readonly string[], signal?: AbortSignal) => Promise<PinnedFiles>;
 };
@@ -26,16 +26,16 @@ export type FileCache = {
 export type FileCacheDeps = {
   readonly store: Store;
   readonly folder: string;
-  /** What the copies may take on this machine's disk. */
+  /** Maximum disk space for cached files, in bytes. */
   readonly maxBytes?: number;
 };
 
 const downloadsAtOnce = 8;
 
 /**
- * Opens the cache. DuckDB has no S3 of its own here (its extensions are downloaded at run time), so objects are
- * fetched whole through the store. Files of a table never change, so a copy is good for ever; the least recently
- * used ones leave when space is needed. What an earlier process left in the folder is removed.
+ * Opens the cache. DuckDB's S3 extension is not used (it would be downloaded at run time), so whole objects
+ * are fetched through the store. Table files are immutable, so copies never go stale; the least recently used
+ * are evicted when space is needed. Files left in the folder by an earlier process are deleted.
  */
 export const openFileCache = async ({
   store,
@@ -94,11 +94,11 @@ type Entry = { readonly path: string; bytes: number; holders: number; ready: Pro
 
 type State = Required<FileCacheDeps> & { readonly entries: Map<string, Entry>; bytes: number };
 
-/** The entry of a location, downloaded once however many ask; held before anything is awaited. */
+/** Returns the cache entry of a location, pinned synchronously. Concurrent callers share one download. */
 const acquire = (state: State, location: string): Entry => {
   const known = state.entries.get(location);
   if (known) {
-    // Back to the end: the map's order is the order of use.
+    // Reinsert the entry, because the map's order is the LRU order.
     state.entries.delete(location);
     state.entries.set(location, known);
     known.holders++;

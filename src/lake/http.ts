@@ -45,7 +45,7 @@ export const lakeRoutes =
     const opened = openOnce(async () => {
       const { lake, close } = await openConfiguredLake({ config, pool: db, clock });
       closers.defer(close);
-      // DuckDB whatever SQL_ENGINE says: here it is we who keep to the policies.
+      // Always DuckDB, regardless of SQL_ENGINE, because only there does Lastro enforce the access policies.
       const local = { ...config, SQL_ENGINE: 'duckdb' } as const;
       const engine = await openEngine({ lake: async () => lake, config: local, isolated: true });
       closers.defer(engine.close);

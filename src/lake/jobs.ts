@@ -9,7 +9,10 @@ import {
 } from '../platform/jobs/run-kinds.ts';
 import type { ConfiguredLake } from './open-lake.ts';
 
-/** Publishes every table: entries in Glue, Hive manifests. The next minute's job does what this one could not. */
+/**
+ * Queue of the job that publishes every table's Glue entry and Hive manifests. It needs no retries, because
+ * it runs every minute.
+ */
 const publishQueue: Queue<object> = {
   name: 'catalog',
   retryLimit: 0,
@@ -30,16 +33,16 @@ export const maintenanceRun: RunKind<z.output<typeof maintenanceInput>> = {
   command: ({ scope }) => ['table', 'maintain', '--scope', scope, '--json'],
   failure: (scope) => `Table maintenance (${scope}) failed`,
   docs: 'docs/lake.md',
-  // The next one comes by itself.
+  // No retries: the next scheduled run catches up.
   retry: { retryLimit: 0 },
 };
 
 export const lakeQueues: readonly Queue<object>[] = [publishQueue, runQueue(maintenanceRun)];
 
 /**
- * Publishes every table each minute: what this process committed while it keeps its lake open, what others did, and what
- * crashed ones left; the lake is opened when the first minute comes. Maintains the tables hourly and nightly, in
- * processes of their own. Answers how to let go of the lake.
+ * Registers the lake's background jobs. Every minute it publishes all tables, including commits of other or
+ * crashed processes; the lake is opened on the first run. Table maintenance runs hourly and nightly in child
+ * processes. Returns a `close` function for the lake.
  */
 export const workOnLake = async (
   deps: RunWorkDeps & { readonly openLake: () => Promise<ConfiguredLake> },

@@ -8,7 +8,7 @@ import type { Policies } from './policies/policies.ts';
 import { mayRead, protectionOf, type TablePolicy } from './policies/table-policy.ts';
 import { describeTable } from './table-description.ts';
 
-/** A table or view of the lake, for people who look for data. */
+/** A table or view as shown in the lake's listing. */
 type ListedTable = z.output<typeof tablePageSchema>['items'][number];
 
 type Reader = Parameters<typeof mayRead>[1];
@@ -20,7 +20,10 @@ const readersOf = ({ readers, area }: TablePolicy): ListedTable['readers'] =>
       ? 'everyone'
       : 'own_areas';
 
-/** The tables and views, by their metadata alone. With `reader`, only the tables that they may read. */
+/**
+ * Lists tables and views from their metadata alone. With `reader`, lists only the tables that this reader may
+ * read.
+ */
 export const listLake = async (
   lake: Lake,
   policies: Policies,
@@ -53,13 +56,13 @@ export const listLake = async (
     ...listed.flat(),
     ...views.map(({ name, about }): ListedTable => {
       const none = { rows: null, files: null, bytes: null, snapshots: null, changed: null };
-      // It shows of the tables below it what its reader may see of them.
+      // A view has no policy of its own: it applies the reader's access to the underlying tables.
       return { table: name, ...none, kind: 'view', readers: 'own_areas', source: 'SQL', about };
     }),
   ];
 };
 
-/** One table with its columns and versions; null if there is none that the reader may read. */
+/** Returns a table's columns and versions, or null if it does not exist or the reader may not read it. */
 export const showTable = async (lake: Lake, policies: Policies, name: string, reader: Reader) => {
   const table = await findTable(lake, name);
   if (!table) return null;

@@ -16,13 +16,16 @@ import { describeMachine, jobLimits } from './limits.ts';
 export type ConfiguredLake = {
   readonly lake: Lake;
   /**
-   * Brings up to date what others read every table by, whoever changed it: the entries in Glue (with
-   * `LAKE_CATALOG=jdbc+glue`; answers which), the Hive manifests.
+   * Publishes all tables for other engines, whoever changed them: Hive manifests and, with
+   * `LAKE_CATALOG=jdbc+glue`, Glue entries. Returns the Glue entries that changed.
    */
   readonly publish: () => Promise<{ published: string[]; removed: string[] }>;
-  /** The same of the tables that were changed through this lake. What can't be told is a warning: the commits stand. */
+  /**
+   * Publishes only the tables changed through this lake. A failure is only a warning, since the commits have
+   * already succeeded.
+   */
   readonly publishChanged: () => Promise<void>;
-  /** Publishes what was changed, and lets go. */
+  /** Publishes the changed tables and releases all resources. */
   readonly close: () => Promise<void>;
 };
 
@@ -42,7 +45,7 @@ export const openConfiguredLake = async ({
 }: {
   config: Config;
   pool: Pool;
-  /** Default: the database's time. What is removed as too old can't be had back. */
+  /** Default: the database's clock, because deleting files by age is irreversible. */
   clock?: () => Date;
 }): Promise<ConfiguredLake> => {
   const { store: present, close } = await openConfiguredStore(config);
@@ -52,7 +55,7 @@ export const openConfiguredLake = async ({
   const glue = name === 'jdbc' ? undefined : await openGlue(config, store, name === 'jdbc+glue');
   const { catalog, changed } = trackChanges(glue && name === 'glue' ? glue : jdbc);
   const time = clock ? { now: clock, close: () => {} } : await openDatabaseClock(pool);
-  // A catalog in Glue alone does not go back in time with the database.
+  // A Glue-only catalog is not restored with the database, so it needs no recovery window.
   const recovery = name === 'glue' ? undefined : { db: pool, windowMs: config.BACKUP_KEEP_DAYS * 86_400_000 };
   const mirror = glue && name === 'jdbc+glue' ? mirrorCatalog({ from: jdbc, to: glue }) : undefined;
   const cluster = await openCluster(config, { jdbc, mirror, openGlue: () => openGlue(config, store, false) });
@@ -70,7 +73,7 @@ export const openConfiguredLake = async ({
   return {
     lake,
     publish: async () => {
-      // Neither keeps the other from what it can do.
+      // A failure of one publisher must not stop the other.
       const [told, kept] = await Promise.allSettled([
         mirror?.publishAll(lake.warehouse),
         listTables(lake).then(publishHive),
@@ -89,7 +92,7 @@ export const openConfiguredLake = async ({
   };
 };
 
-/** Notes the store's address, and answers the others that it had. */
+/** Records the store's current address and returns its former ones. */
 const formerAddresses = async (pool: Pool, url: string): Promise<string[]> => {
   const { rows } = await pool.query<{ url: string }>('SELECT url FROM lake_addresses');
   if (!rows.some((row) => row.url === url))
@@ -102,7 +105,7 @@ const warn =
   (error: unknown): void =>
     process.emitWarning(`${what}: ${messageOf(error)}`);
 
-/** The AWS SDK takes a quarter of a second to load: only who uses Glue pays for it. */
+/** Imports Glue support lazily, because the AWS SDK takes a quarter of a second to load. */
 const openGlue = async (config: Config, store: Store, mirror: boolean) => {
   const [{ glueCatalog }, { glueColumns }] = await Promise.all([
     import('./catalog/glue.ts'),

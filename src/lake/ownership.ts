@@ -21,7 +21,7 @@ export class TableOwnerError extends ExpectedError {
   }
 }
 
-/** What a writer says of a table that exists already. */
+/** A writer's claim to an existing table. */
 export type Claim = Pick<TableDefinition, 'readers'> & {
   readonly owner: string;
   /** Whether a table without an owner (created by release 0.2 or earlier, or by another engine) is this writer's. */

@@ -65,7 +65,7 @@ it('lists and loads only the tables that the token may see in full', async () =>
   const listed = async (token: string) =>
     (await get('namespaces/silver/tables', token)).identifiers.map(({ name }) => name);
   expect([await listed(own), await listed(other)]).toEqual([['credito', 'publica'], ['publica']]);
-  // Of another area, closed, filtered by area, and with personal columns.
+  // Tables that belong to another area, are admin-only, are filtered by area, and have personal columns.
   for (const path of [
     'silver/tables/credito',
     'silver/tables/fechada',

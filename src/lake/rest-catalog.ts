@@ -21,7 +21,7 @@ export type RestCatalogDeps = {
   readonly lake: () => Promise<Lake>;
 };
 
-/** Clients raise their exceptions by `type`. */
+/** An Iceberg REST error. Clients choose which exception to raise from its `type`. */
 class CatalogError extends Error {
   readonly status: number;
   readonly type: string;
@@ -160,7 +160,10 @@ const visibleTables = async (
   return visible;
 };
 
-/** Access to personal columns is in the audit trail before the metadata is returned. */
+/**
+ * Loads a table if the caller may see all of it. Access to personal columns is audited before the metadata is
+ * returned.
+ */
 const loadForReader = async (
   deps: RestCatalogDeps,
   request: FastifyRequest,

@@ -11,7 +11,7 @@ import type { Lake, Table } from './iceberg/table.ts';
 
 export type ScanDeps = { readonly lake: Lake; readonly files: FileCache };
 
-/** A table's rows for DuckDB. Their files stay on this machine until the scan is disposed of. */
+/** A table's rows for DuckDB. The files stay pinned locally until the scan is disposed of. */
 export type Scan = Disposable & {
   /** SQL that can follow FROM. Row deletes are applied. */
   readonly relation: string;

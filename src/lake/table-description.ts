@@ -13,11 +13,12 @@ import { planFiles } from './iceberg/scan/scan.ts';
 import { fieldsById, type Type } from './iceberg/schema/schema.ts';
 import type { Lake, Table } from './iceberg/table.ts';
 
-/** A table as people and machines see it. */
+/** A table's description, for both text and JSON output. */
 export type TableDescription = Awaited<ReturnType<typeof describeTable>>;
 
 /**
- * Reads the current snapshot's manifests; no data file is opened. Bytes are of the Parquet files; instants are ISO 8601.
+ * Describes a table from its current snapshot's manifests, without opening data files. Sizes are Parquet
+ * bytes; times are ISO 8601.
  */
 export const describeTable = async (lake: Lake, table: Table) => {
   const { metadata } = table;
@@ -32,7 +33,7 @@ export const describeTable = async (lake: Lake, table: Table) => {
     rows: total.records - rowsIn(deletes.filter(({ content }) => content === 'position-deletes')),
     files: total.files,
     bytes: total.bytes,
-    // Below a quarter of the size that files of the table should have.
+    // A file is small if it is below a quarter of the table's target file size.
     smallFiles: files.filter(({ file }) => file.bytes < target / 4).length,
     snapshotId,
     schema: currentSchema(metadata).fields.map(({ id, name, type, required, doc = '' }) => ({
@@ -42,18 +43,18 @@ export const describeTable = async (lake: Lake, table: Table) => {
       required,
       about: doc,
     })),
-    // `dia`, `month(dia)`, `bucket[16](ordem_id)`.
+    // Formatted as `dia`, `month(dia)` or `bucket[16](ordem_id)`.
     partitionBy: defaultSpec(metadata).fields.map((field) => transformed(metadata, field)),
     sortBy: defaultSortOrder(metadata).fields.map(
       (field) => `${transformed(metadata, field)} ${field.direction} ${field['null-order']}`,
     ),
     properties: metadata.properties,
-    // With its files in the current snapshot, fullest first.
+    // The partitions of the current snapshot, with the most rows first.
     partitions: partitionsOf(
       metadata,
       files.map(({ file }) => file),
     ),
-    // Oldest first.
+    // Snapshots, oldest first.
     snapshots: metadata.snapshots.map(describeSnapshot),
     // Branches and tags besides main.
     refs: Object.entries(metadata.refs)
@@ -118,7 +119,7 @@ const partitionsOf = (metadata: TableMetadata, files: readonly LiveFile[]) => {
   return [...found.values()].sort((a, b) => b.rows - a.rows || (a.partition < b.partition ? -1 : 1));
 };
 
-/** Dates, times and what is made of them count from 1970: days, microseconds, months, years. */
+/** Formats a partition value. Temporal values count days, microseconds, hours, months or years since 1970. */
 const partitionText = (value: PartitionValue, unit: string): string => {
   if (value === null) return 'null';
   if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');

@@ -28,7 +28,7 @@ const readers = (text: string): LoadFlags['readers'] => {
   throw new InvalidArgumentError('expected lake, admin or areas:ID,ID.');
 };
 
-/** `lastro load`: from files or PostgreSQL to a lake table. */
+/** `lastro load`: loads files or PostgreSQL data into a lake table. */
 export const register: RegisterCommands = (program, context) => {
   const load = program
     .command('load')

@@ -3,7 +3,7 @@ import { type RunKind, type RunWorkDeps, runQueue, workOnRuns } from '../platfor
 
 const loadInput = z.strictObject({
   table: z.string(),
-  /** Of `lastro load`, with absolute paths. */
+  /** Arguments of `lastro load`, with absolute paths. */
   arguments: z.array(z.string()),
 });
 

@@ -3,7 +3,7 @@ import type { Fence } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 
-/** The kind of the runs, the pipeline in the ledger, and the owner of the tables. */
+/** The name that loads use as their run kind, ledger pipeline and table owner. */
 export const loadKind = 'load';
 
 export type LoadedFile = { readonly fingerprint: string; readonly name: string; readonly runId: string };
@@ -55,7 +55,10 @@ export const recordFiles = async (
   );
 };
 
-/** Adds a load to the ledger. Its window starts where the previous one ended: loads have no schedule, so no gaps. */
+/**
+ * Adds a load to the ledger. Loads have no schedule, so each window starts where the previous one ended and
+ * leaves no gap.
+ */
 export const recordInterval = async (
   tx: Tx,
   table: string,
@@ -85,7 +88,8 @@ export const recordRollback = async (tx: Tx, { runId, fence }: Run): Promise<voi
     'SELECT id FROM intervals WHERE pipeline = $1 AND run_id = $2',
     [loadKind, runId],
   );
-  // Not a hole: nothing is missing, and a hole would raise an alert that no later load clears.
+  // Mark the interval done rather than a hole: nothing is missing, and a hole would raise an alert that no
+  // later load clears.
   for (const { id } of rows) {
     await ledger.reopen(tx, { id, fence, to: 'planned', reason: `run ${runId} was rolled back` });
     await ledger.start(tx, { id, fence, runId });

@@ -109,7 +109,7 @@ const summaryOf = (
 };
 
 const planOf = ({ request, target }: Work, basis: Table, { schema, recipe }: Reading): SchemaPlan => {
-  // Old rows need no zone if none of them stays.
+  // Existing rows need a time zone for conversion only if the load keeps them.
   const keepsRows = target.columns.length > 0 && !request.replace;
   return planColumns(basis, schema.columns, (name) =>
     keepsRows ? zoneIn(recipe, request.reader ?? {}, name) : 'UTC',
@@ -267,7 +267,8 @@ export const load = async (deps: LoadDeps, request: LoadRequest): Promise<LoadSu
         try {
           return await writeAndCommit(work, selection, run);
         } catch (error) {
-          // Without the lease, the table may be another run's by now. An empty table does no harm to the next load.
+          // If the lease was lost, another run may own the table by now. Leaving an empty table does not
+          // affect the next load.
           if (!run.signal.aborted) await dropIfNeverWritten(deps, table).catch(() => {});
           throw error;
         }

@@ -22,20 +22,26 @@ import { planSchema, type Schema, zoneIn } from './writing/schema.ts';
 
 export type Selection = {
   readonly fresh: readonly SourceFile[];
-  /** With the run that loaded them; none if another file of this load has the same content. */
+  /**
+   * Skipped duplicate files, each with the run that loaded it. `runId` is absent if it duplicates another
+   * file of this load.
+   */
   readonly repeated: readonly { readonly name: string; readonly runId?: string }[];
   /** @throws ExpectedError if a file was written to since it was selected */
   readonly checkUnchanged: () => Promise<void>;
 };
 
-/** Each sheet of a workbook counts as a file of its own. */
+/** Returns the sheet suffix of a workbook's fingerprint, so that each sheet counts as a separate file. */
 const sheetOf = async (file: DataFile | PostgresFile, options: InspectOptions = {}): Promise<string> => {
   if ('fields' in file || !file.format.hasSheets) return '';
   await using table = await openTable(file, { sheet: options.sheet, headerLine: false });
   return `/${table.assumptions().sheet}`;
 };
 
-/** Two days may have files of the same content, which differ by the date in their names or by a constant. */
+/**
+ * Returns the fingerprint suffix for added columns. Files from different days may have the same content and
+ * differ only by the date in their names or by a constant.
+ */
 const valuesOf = (origin: readonly OriginColumn[]): string => {
   const values = origin.flatMap(({ value }) => value ?? []);
   return values.length === 0 ? '' : `\n${createHash('sha256').update(JSON.stringify(values)).digest('hex')}`;
@@ -47,7 +53,10 @@ const sheetIn = (fingerprint: string): string | undefined => fingerprint.slice(6
 export const recordedName = (name: string): string =>
   /^\w+:\/\/|^standard input/.test(name) ? name : resolve(name);
 
-/** The earlier loads that make a file a repetition. An upsert may bring back an older state, so only the last counts. */
+/**
+ * Returns the loaded files to check for duplicates. An upsert may restore an older state, so it is compared
+ * only with the last load.
+ */
 const comparable = (
   { replace, force, key }: LoadRequest,
   loaded: readonly LoadedFile[],
@@ -59,7 +68,7 @@ const comparable = (
   return files.every((file) => last.some(({ fingerprint }) => fingerprint === file.fingerprint)) ? last : [];
 };
 
-/** Fetches the sources and sets aside the files that the table already has. */
+/** Fetches the sources and separates new files from those already loaded. */
 export const selectFiles = async ({
   deps,
   request,
@@ -142,7 +151,10 @@ const readingOptions = (
 /** How a load reads its files, and what the table will be afterwards. */
 export type Reading = {
   readonly schema: Schema;
-  /** Each with the recipe that it was inspected by: a file follows what those before it proved. */
+  /**
+   * The inputs, each with the recipe used to inspect it. That recipe includes what was learned from the
+   * earlier files.
+   */
   readonly inputs: readonly { readonly input: Input; readonly recipe: Recipe }[];
   readonly recipe: Recipe;
 };
@@ -168,7 +180,11 @@ export const inspectFiles = async (work: Work, files: readonly SourceFile[]): Pr
   return { schema, inputs, recipe: withTypes(recipe, schema) };
 };
 
-/** The zone of a column's local times. A stated type takes them as UTC. @throws ExpectedError if it is unknown */
+/**
+ * Returns the time zone of a column's local times. It defaults to UTC if the column's type was stated
+ * explicitly.
+ * @throws ExpectedError if the zone is unknown
+ */
 export const zoneOf = ({ request }: Work, { recipe, schema }: Reading, name: string): string =>
   zoneIn(
     schema.stated.has(name) ? { ...recipe, timeZone: recipe.timeZone ?? 'UTC' } : recipe,

@@ -10,9 +10,9 @@ export type LoadDeps = {
   readonly pool: Pool;
   readonly lake: Lake;
   readonly files: FileCache;
-  /** For downloads, unpacked archives and staged rows. */
+  /** Folder for downloads, unpacked archives and staged rows. */
   readonly workFolder: string;
-  /** With them, a load points out columns of CPFs that are not declared personal. */
+  /** Access policies. If given, a load warns about CPF columns that are not declared personal. */
   readonly policies?: Policies;
   readonly s3?: S3Options;
   readonly stdin?: AsyncIterable<Uint8Array>;
@@ -27,7 +27,7 @@ export type LoadRequest = {
   readonly replace?: boolean;
   /** Replace the rows that have the same values in these columns. */
   readonly key?: readonly string[];
-  /** In place of the table's recipe. */
+  /** A recipe to use instead of the table's stored one. */
   readonly recipe?: Recipe;
   /** Add columns with each row's file, line and run. */
   readonly origin?: boolean;
@@ -42,7 +42,7 @@ export type LoadRequest = {
   /** Fail if more rows than this do not fit. Default: half of a file's rows. */
   readonly maxQuarantined?: number;
   readonly readers?: TableDefinition['readers'];
-  /** Added to the personal columns that the table has already. */
+  /** Personal columns to add to those that the table already declares. */
   readonly personal?: Readonly<Record<string, Partial<PersonalColumn>>> | undefined;
   readonly reader?: InspectOptions;
   /** What `lastro runs retry` runs; absent if the load cannot be repeated. */

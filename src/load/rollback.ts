@@ -39,7 +39,7 @@ const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<Rolled
   );
   if (!changes || (changes.length > 0 && !loaded.some((file) => file.runId === runId))) throw conflict;
 
-  // What the load taught the recipe goes with it, unless a later load or change has built on that.
+  // Restore the previous recipe too, unless a later load or change has built on this load's version.
   const recipe = recipeChange.safeParse(run.details['recipe']).data;
   if (recipe && later === runId && table.metadata.properties[recipeProperty] === recipe.after)
     changes.push({
@@ -63,9 +63,9 @@ const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<Rolled
 };
 
 /**
- * Undoes a load in one commit: its rows and quarantined rows go, and the rows that it replaced come back. Later loads
- * stay, and its files can be loaded again.
- * @throws ExpectedError if there is no such load, or its rows were rewritten since
+ * Undoes a load in one commit: removes its rows and quarantined rows, and restores the rows that it replaced.
+ * Later loads are kept, and its files can be loaded again.
+ * @throws ExpectedError if there is no such load, or its rows have since been rewritten
  */
 export const rollbackLoad = async (
   deps: LoadDeps,

@@ -3,7 +3,10 @@ import { interruptOn } from '../platform/duckdb/interrupt.ts';
 import { type DuckSession, openDuckDb } from '../platform/duckdb/session.ts';
 import type { LoadDeps } from './request.ts';
 
-/** A DuckDB session whose statements, on any connection, stop with the signal and report how far they are. */
+/**
+ * Opens a DuckDB session whose statements, on any connection, are interrupted by the signal and report their
+ * progress.
+ */
 export const openLoadSession = async (
   { lake, workFolder }: LoadDeps,
   signal: AbortSignal,

@@ -5,7 +5,10 @@ import type { LoadRequest } from './request.ts';
 import type { Reject, Rejects } from './writing/quarantine.ts';
 import type { Part } from './writing/relations.ts';
 
-/** `Assumptions` as `--json` promises them: a workbook has its sheets, any text its encoding, and CSV its separator. */
+/**
+ * `Assumptions` in the documented `--json` shape: a workbook reports its sheets, a text file its encoding,
+ * and a CSV file also its separator.
+ */
 export type ReportedAssumptions = Omit<Assumptions, 'encoding' | 'separator' | 'sheet' | 'sheets'> &
   (
     | Required<Pick<Assumptions, 'sheet' | 'sheets'>>
@@ -32,13 +35,13 @@ export type FileSummary = {
   readonly rejects: readonly Reject[];
   /** How the file was read, unless it declares its types. */
   readonly assumptions: ReportedAssumptions | null;
-  /** By column of the table: its title in the file, and what was assumed about its values. */
+  /** For each table column, its title in the file and the assumptions made about its values. */
   readonly columns: readonly { readonly name: string; readonly title: string; readonly note: string }[];
 };
 
 /** The result of a load, or of a dry run. This is the shape of `--json`. */
 export type LoadSummary = {
-  /** Null in a dry run. */
+  /** The load's run id; null in a dry run. */
   readonly runId: string | null;
   readonly table: string;
   readonly mode: 'append' | 'replace' | 'upsert';

@@ -30,11 +30,11 @@ export const reportsThatMayContain = async (
   return rows.map(({ id }) => id);
 };
 
-/** A SQL condition: the report is about the person, or was made with the rights to their orders. */
+/** Returns a SQL condition: the report is about the person, or was created with rights to their orders. */
 const isAboutSql = (cpf: string): string =>
   `(${['pedido', 'visao'].map((column) => mentionSql(column, { cpf, aliases: [] })).join(' OR ')})`;
 
-/** Ids of reports whose file can still be downloaded and that were asked for about a person (CPF). */
+/** Returns the ids of downloadable reports that are about a person (CPF). */
 export const reportsOnPerson = async (db: Pool, cpf: string): Promise<string[]> => {
   const { rows } = await db.query<{ id: string }>(
     `SELECT relatorio_id AS id FROM relatorios
@@ -53,7 +53,10 @@ export const expireReports = async (db: Pool, ids: readonly string[], at: Date):
   );
 };
 
-/** Erases the purposes and recipients of ended reports about a person, which may name them in any way. */
+/**
+ * Erases the purposes and recipients of finished reports about a person, because this free text may name
+ * them.
+ */
 export const blankReportsOnPerson = async (db: Pool, cpf: string): Promise<void> => {
   await db.query(
     `WITH apagados AS (

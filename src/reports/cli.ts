@@ -7,7 +7,7 @@ import { reportFormats } from './view-schema.ts';
 /** The reports' part of `lastro schedules`. */
 export const loadReportSchedules = () => import('./commands/schedules.ts');
 
-/** `lastro report …` */
+/** Registers `lastro report` and its subcommands. */
 export const register: RegisterCommands = (program, context) => {
   const report = program
     .command('report')
@@ -32,7 +32,7 @@ Exit codes: 0 success, 1 the report failed or was not found, 2 invalid usage.`,
   addRights(report, context);
 };
 
-/** Loads the work only when a command is called. */
+/** Imports the command implementations lazily. */
 const load = () => import('./commands/reports.ts');
 
 const purpose = ['--purpose <text>', 'why the data is needed; recorded in the audit trail'] as const;

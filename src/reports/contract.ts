@@ -11,74 +11,74 @@ type Answer = z.output<typeof reportSchema>;
 export type ReportRequest = Answer['request'];
 export type ReportFormat = ReportRequest['format'];
 export type ReportOptions = ReportRequest['options'];
-/** What narrows a report down; which of them a kind takes and needs is in its description. */
+/** The filters of a report. Each kind's description lists those that it accepts and requires. */
 export type ReportParameters = ReportRequest['parameters'];
 export type ParameterName = keyof ReportParameters;
 
-/** Who asks. Compiled into the query, so that no row outside of it is ever read into a file. */
+/** The requester's rights. They are compiled into the query, so rows outside them never reach a file. */
 export type ReportViewer = {
   /** Areas whose orders may be seen. */
   readonly areas: readonly string[] | 'all';
   /** Clients whose orders may be seen: those that they requested or take part in. */
   readonly clients: readonly string[] | 'all';
-  /** CPF, e-mail and phone as they are; else masked. */
+  /** True to show CPFs, e-mail addresses and phone numbers unmasked. */
   readonly unmasked: boolean;
   readonly scopes: readonly string[];
 };
 
 export type ReportColumnDescription = z.output<typeof reportKindsSchema>['items'][number]['columns'][number];
 
-/** What stands at the head of a PDF, beside what was asked for. */
+/** The name and logo in the header of a PDF report. */
 export type Letterhead = {
   readonly name: string;
-  /** PNG or JPEG. */
+  /** The logo as a PNG or JPEG image. */
   readonly logo?: Uint8Array;
 };
 
 export type ProduceDeps = {
   readonly lake: Lake;
   readonly files: FileCache;
-  /** Where the desk keeps its orders, and the names of areas. Absent: a report holds none of them. */
+  /** The desk's database, with its orders and the names of areas. If absent, reports include neither. */
   readonly desk?: Pool;
   readonly letterhead?: Letterhead;
-  /** Reads the archive in place of this process: Trino or Athena. */
+  /** A remote engine (Trino or Athena) that reads the archive instead of this process. */
   readonly engine?: LakeEngine;
   /**
-   * Reads the operational store of the service behind the desk, where reports hold its orders. A failure to read is thrown: a
-   * report without its current orders would be short.
+   * Reads current orders from the operational store of the service behind the desk, if reports include them.
+   * It throws on failure, because the report would otherwise be incomplete.
    */
   readonly currentOrders?: CurrentOrdersReader['read'];
-  /** Of one report's DuckDB; as `lastro sql`. */
+  /** DuckDB resource limits per report, as for `lastro sql`. */
   readonly limits?: DuckOptions;
 };
 
 export type ProduceInput = {
   readonly request: ReportRequest;
   readonly viewer: ReportViewer;
-  /** When it was asked for; printed in the file. The data is the newest there is when the file is made. */
+  /** The time of the request, printed in the file. The data itself is as of when the file is produced. */
   readonly asOf: Date;
-  /** Printed in a PDF, so that who has it on paper can have it confirmed. */
+  /** Number and verification code, printed in a PDF so that a paper copy can be verified. */
   readonly document?: DocumentNumber;
-  /** The caller has the desk's orders from elsewhere. */
+  /** Omits the desk's orders, for a caller that reads them separately. */
   readonly withoutDesk?: boolean;
 };
 
 export type DocumentNumber = {
   readonly number: string;
   readonly code: string;
-  /** Where the code is confirmed, without a token. */
+  /** Public URL at which the code can be verified, without a token. */
   readonly url: string;
 };
 
-/** Which orders a report could hold. */
+/** The sources and the time range of orders that a report covers. */
 export type Coverage = NonNullable<Answer['coverage']>;
 
 export type ProduceOptions = {
-  /** An existing folder that nobody else reads; the file appears in it under its final name when it is complete. */
+  /** An existing private folder. The file gets its final name there only once it is complete. */
   readonly folder: string;
   /**
-   * Prefix of the lake's store, ending with `/`, where an engine may put objects meanwhile; whoever gives it removes what
-   * a killed process leaves there. Absent: it may not, and large exports take longer on Athena.
+   * Prefix in the lake's store, ending with `/`, for an engine's temporary objects. The caller cleans up
+   * after a killed process. Without it, large exports take longer on Athena.
    */
   readonly scratch?: string;
   readonly signal: AbortSignal;
@@ -88,18 +88,21 @@ export type ProduceOptions = {
 export type ProducedReport = {
   readonly path: string;
   readonly rows: number;
-  /** Counted by a query of its own; always equal to `rows`, or nothing would have been produced. */
+  /** Row count from a separate query. It always equals `rows`, since a mismatch fails the report. */
   readonly expectedRows: number;
   readonly bytes: number;
-  /** Hex. */
+  /** SHA-256 of the file, in hex. */
   readonly sha256: string;
   readonly contentType: string;
-  /** Snapshot of the archive that was read; null where there was no archive yet. */
+  /** The archive snapshot that was read; null if there was no archive yet. */
   readonly snapshotId: string | null;
   readonly coverage: Coverage;
 };
 
 export type ReportMaker = {
-  /** @throws ReportDeniedError, ReportTooLargeError; anything else is a failure that another try may mend */
+  /**
+   * Produces a report's file.
+   * @throws ReportDeniedError, ReportTooLargeError; any other error may be transient and can be retried
+   */
   readonly produce: (input: ProduceInput, options: ProduceOptions) => Promise<ProducedReport>;
 };

@@ -11,7 +11,7 @@ import { notified } from '../../test/services/signing.ts';
 import { ordersOf } from './subject/rows.ts';
 import type { ReportView } from './view.ts';
 
-// Nothing is configured but what `lastro up` has: the orders of today are in the desk's own database.
+// Uses only the default configuration of `lastro up`, in which current orders are in the desk's own database.
 
 let desk: Desk;
 let asArea: string;

@@ -17,7 +17,10 @@ import { reportQueues } from './jobs.ts';
 import { openReportMaker, reportLimits } from './rendering/open-renderer.ts';
 import type { Caller } from './requests/submit.ts';
 
-/** The person at the terminal, who holds the database and therefore every right; the audit trail knows the name. */
+/**
+ * Returns the caller for CLI commands. The local user has the database credentials and therefore every right;
+ * the audit trail records their name.
+ */
 export const operatorOf = (purpose?: string): Caller => ({
   principal: {
     clientId: 'terminal',
@@ -31,7 +34,10 @@ export const operatorOf = (purpose?: string): Caller => ({
   purpose,
 });
 
-/** The job system is only joined by commands that add jobs: it takes half a second. */
+/**
+ * Opens the dependencies of a report command. The job system takes half a second to start, so it is opened
+ * only if `addsJobs` is set.
+ */
 const openCommandDeps = async (context: CliContext, addsJobs: boolean) => {
   const config = context.config();
   const db = await context.postgres();
@@ -65,10 +71,13 @@ const openCommandDeps = async (context: CliContext, addsJobs: boolean) => {
   };
 };
 
-/** What the commands of reports work with. */
+/** The dependencies of the report commands. */
 export type CommandDeps = Awaited<ReturnType<typeof openCommandDeps>>;
 
-/** Runs `work` with what it needs. A problem is an answer here too: its words, its violations, no stack. */
+/**
+ * Runs `work` with the command dependencies. An API `Problem` becomes a CLI error with its message and
+ * violations, without a stack trace.
+ */
 export const withDeps = <T>(
   context: CliContext,
   { addsJobs }: { addsJobs: boolean },

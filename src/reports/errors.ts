@@ -1,6 +1,9 @@
 import { ExpectedError } from '../platform/cli/errors.ts';
 
-/** The viewer may not have this report. The message says which right is missing, and never what the data holds. */
+/**
+ * The viewer is not allowed this report. The message names the missing right and reveals nothing about the
+ * data.
+ */
 export class ReportDeniedError extends ExpectedError {
   constructor(message: string) {
     super(message, 1);
@@ -8,7 +11,10 @@ export class ReportDeniedError extends ExpectedError {
   }
 }
 
-/** The report does not fit the format. Trying again does not help; another format, or a narrower request, does. */
+/**
+ * The report exceeds the limits of its format. Retrying does not help; it needs another format or a narrower
+ * request.
+ */
 export class ReportTooLargeError extends ExpectedError {
   constructor(message: string) {
     super(message, 1);

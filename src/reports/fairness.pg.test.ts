@@ -11,7 +11,7 @@ const runningPerClient = 2;
 const openPerClient = 5;
 
 let desk: Desk;
-/** Clients in the order in which their reports were begun, and how many were in hand at once. */
+/** Client ids in the order in which their reports started. */
 const begun: string[] = [];
 const inHand = new Map<string, number>();
 let maxConcurrent = 0;
@@ -98,7 +98,7 @@ describe('30 requests at once, of 6 clients', () => {
     expect(begun).toHaveLength(30);
     expect(maxConcurrent).toBeLessThanOrEqual(concurrency);
     expect(maxPerClient).toBeLessThanOrEqual(runningPerClient);
-    // Nobody is two turns ahead of anyone who waits.
+    // No client gets more than two reports ahead of another.
     const turns = new Map(clients.map(({ document }) => [document, 0]));
     for (const document of begun) {
       turns.set(document, (turns.get(document) ?? 0) + 1);

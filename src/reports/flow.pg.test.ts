@@ -77,7 +77,7 @@ describe('a report', () => {
       downloads: 0,
       links: { download: `/v1/reports/${reportId}/download` },
     });
-    // Who only looks at it leaves it unread, and is no download.
+    // A HEAD request neither marks the report as read nor counts as a download.
     const path = `/v1/reports/${reportId}/download`;
     const head = await desk.call('HEAD', path, { as: asArea });
     expect([head.status, head.headers.get('location')]).toEqual([200, null]);
@@ -94,7 +94,7 @@ describe('a report', () => {
       { acao: 'report.download', quem: 'area-CRD01', purpose: 'Atender pedido do cliente' },
     ]);
 
-    // A page sees no redirection: it gets the link as JSON.
+    // Browser scripts cannot read a redirect, so they get the link as JSON.
     const headers = { accept: 'application/json' };
     const link = await desk.call<{ url: string; expiresInSeconds: number }>('GET', path, {
       as: asArea,

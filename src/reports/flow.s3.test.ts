@@ -15,7 +15,7 @@ import type { ReportView } from './view.ts';
 type StandIn = Awaited<ReturnType<typeof startPlainS3>>;
 
 let s3: StandIn;
-/** Asked before each request to S3. */
+/** Called before each S3 request, to inject a failure. */
 let fault: (request: { method: string; key: string; count: number }) => number | 'lost' | undefined;
 
 beforeAll(async () => {
@@ -110,7 +110,7 @@ describe('reports whose files lie in S3', () => {
 });
 
 describe('a large report on its way to S3', () => {
-  /** Two parts of an upload. */
+  /** Large enough for a two-part upload. */
   const bytes = Buffer.alloc(9 * 1024 * 1024, 'lastro,');
 
   const large: RunDeps['maker'] = {
@@ -147,7 +147,7 @@ describe('a large report on its way to S3', () => {
         areas: new Set(['CRD01']),
         clients: new Set<string>(),
       };
-      // The first part is kept waiting, again and again, until the report is cancelled.
+      // Uploads of the first part fail with 503 until the report is cancelled.
       let cancelled: Promise<unknown> | undefined;
       let isCancelled = false;
       fault = ({ method }) => {
@@ -168,7 +168,7 @@ describe('a large report on its way to S3', () => {
       expect(filesIn().filter((key) => key.includes(id))).toEqual([]);
       expect(s3.openUploads()).toBe(0);
       fault = () => undefined;
-      // The same file arrives whole where nobody cancels it.
+      // Without a cancellation, the same file is uploaded in full.
       const other = await fixture.place('client', 'ord-2');
       await runReport(deps, { signal: new AbortController().signal });
       expect(s3.objects.get(`banco/room/reports/${other}/1.csv`)?.equals(bytes)).toBe(true);

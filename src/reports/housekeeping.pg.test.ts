@@ -112,7 +112,7 @@ describe('objects that no report has', () => {
       `${scratchPrefix(running, 2)}data/a.parquet`,
       'reports/notes.txt',
     ];
-    // Of an execution that died, with what its engine had put there meanwhile.
+    // The file and the engine's scratch objects of an execution that died.
     const gone = [`reports/${running}/1.csv`, `${scratchPrefix(running, 1)}data/a.parquet`];
     for (const key of [...left, ...gone]) await fixture.store.put(key, 'x');
     expect(await orphans()).toBe(2);

@@ -23,8 +23,8 @@ export type ReportHousekeepingDeps = {
 const batch = 500;
 
 /**
- * A row stays for a year after its end: who asked for what is accounted for longer than the file is kept. The people whom
- * the request names are opaque ids by then (`pseudonymizeRequests`).
+ * Days that a report's row is retained after it finishes, so the record of the request outlives the file. By
+ * then, the people that it names are opaque ids (`pseudonymizeRequests`).
  */
 const rowDays = 365;
 
@@ -77,7 +77,7 @@ const expireFiles = async ({ db, store }: ReportHousekeepingDeps, now: Date): Pr
   }
 };
 
-/** Of some keys those that no finished report has. */
+/** Returns the keys that no completed report refers to. */
 const unreferenced = async (db: Pool, keys: readonly string[]): Promise<string[]> => {
   const { rows } = await db.query<{ objeto: string }>(
     `SELECT DISTINCT k AS objeto FROM unnest($1::text[]) k
@@ -123,7 +123,7 @@ export const pseudonymizeRequests = async ({
     [clock(), limits.retentionHours],
   );
   const isPerson = (value: unknown): boolean => isCpf(String(value));
-  // Other numbers may have eleven digits: such a row would be written again each hour.
+  // Skip 11-digit numbers that are not CPFs, or their rows would be rewritten every hour.
   const named = rows.filter(({ parameters }) => Object.values(parameters).some(isPerson));
   const without = named.map(({ parameters }) =>
     Object.fromEntries(
@@ -133,7 +133,7 @@ export const pseudonymizeRequests = async ({
       ]),
     ),
   );
-  // One that was started again meanwhile needs its people.
+  // Skip reports that were retried meanwhile, since they need the real CPFs.
   await db.query(
     `UPDATE relatorios SET pedido = jsonb_set(pedido, '{parameters}', parametros)
      FROM unnest($1::text[], $2::jsonb[]) AS p (id, parametros)
@@ -144,11 +144,11 @@ export const pseudonymizeRequests = async ({
 };
 
 /**
- * Removes files that no report has and none can get any more: of executions that died after storing, or whose report
- * expired. What an execution that may still commit has stored is left: only the newest execution of a report that is
- * being made can commit. Keys are listed before the rows are read, so that a row read as done is done.
- * A file of a report that this database does not know is left until it is older than any file that is kept: another
- * installation may share the store, or a backup may have been restored.
+ * Removes files that no report refers to or ever will: those of executions that died after uploading, and
+ * those of expired reports. Files of a running report's latest execution are kept, because it may still
+ * commit. Keys are listed before the rows are read, so a concurrent commit is never missed.
+ * A file of an unknown report is kept until it is older than the retention period: another installation may
+ * share the store, or a backup may have been restored.
  */
 export const removeOrphans = async (deps: ReportHousekeepingDeps): Promise<number> => {
   const { db, store, clock, log, limits } = deps;

@@ -73,17 +73,19 @@ const listQuery = z.strictObject({
 const placeDescription =
   "Returns 202 with the report's current state; poll `Location` after `Retry-After` seconds. Returns 200 if the report finished within `wait` seconds, or if the file of a recent identical request was reused. A retry with the same `Idempotency-Key` and body within 24 hours returns the first response. A 429 `report-limit` error states which limit was reached and when to retry.";
 
-/** Seconds after which it makes sense to look at a report again. */
+/** The Retry-After value for polling an unfinished report, in seconds. */
 const lookAgain = '2';
 
-/** The routes of reports. */
+/** HTTP routes to request, list, cancel and download reports. */
 export const reportRoutes =
   (deps: ReportRoutesDeps): Routes =>
   (app) => {
-    // For the documentation alone: `parseReportBody` reads it, and names all violations at once.
+    // This schema is only for the OpenAPI document. `parseReportBody` validates the body and reports all
+    // violations at once.
     const body = reportRequestSchema.extend(deliveryFields).meta({
       title: 'NewReport',
-      // `examples` of what is transformed are left out, because they might be of the other side.
+      // Zod drops `examples` from schemas with transforms, since they could describe the output type, so use
+      // `x-examples`.
       'x-examples': { areaOrders: { value: newReportExample } },
     });
     app.post(
@@ -187,7 +189,8 @@ const addSubject = (app: Parameters<Routes>[0], deps: ReportRoutesDeps): void =>
   app.post(
     '/v1/reports/subject',
     {
-      // Our own reader: the validator's messages would repeat what was sent.
+      // `parseSubjectRequest` validates the body, because the default validator's messages would echo the
+      // input.
       validatorCompiler: checkedByRoute,
       ...operation('admin', {
         body: subjectBody,
@@ -239,7 +242,7 @@ const addActions = (app: Parameters<Routes>[0], deps: ReportRoutesDeps): void =>
     async (request, reply) => {
       const { reportId } = request.params;
       if (request.method === 'HEAD') {
-        // Only looks: nothing was given out, so the report stays unread.
+        // HEAD only checks access. No link is issued, so the report stays unread.
         await checkDownload(deps, callerOf(request), reportId);
         return reply.code(200).send(undefined as never);
       }

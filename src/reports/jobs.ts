@@ -17,16 +17,19 @@ import { submitScheduledReports } from './schedules.ts';
 
 const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
 
-/** What must be timely: turns for what waits, and the end of files. */
+/** Queue for time-sensitive housekeeping: requeuing waiting reports and expiring files. */
 const housekeepingQueue: Queue<object> = { ...once, name: 'report-housekeeping' };
 
-/** Asks for scheduled reports: thousands may be due at once, and would hold up the rest. */
+/**
+ * Queue that submits scheduled reports. It is separate because thousands may be due at once and would delay
+ * housekeeping.
+ */
 const schedulesQueue: Queue<object> = { ...once, name: 'report-schedules' };
 
-/** What reads the whole folder of files. */
+/** Queue for the orphan sweep, which lists the whole reports folder. */
 const orphansQueue: Queue<object> = { ...once, name: 'report-orphans' };
 
-/** Every queue of reports: declared by each process that adds to them or works on them. */
+/** All report queues. Every process that enqueues or works on them must declare them. */
 export const reportQueues: readonly Queue<object>[] = [
   reportQueue,
   mailQueue,
@@ -36,8 +39,8 @@ export const reportQueues: readonly Queue<object>[] = [
 ];
 
 /**
- * Has a report that failed or was cancelled made again, as it was asked for: its owner finds it where it was.
- * @throws ExpectedError where it has not ended, or its file was made
+ * Requeues a failed or cancelled report with its original request and id.
+ * @throws ExpectedError if the report is unfinished, completed, or already pseudonymized
  */
 export const retryReport: RetryRun = ({ pool, jobs }, { subject: id }, by) =>
   transaction(pool, async (tx) => {
@@ -62,30 +65,32 @@ export type ReportWorkDeps = RunDeps &
   SubmitDeps &
   Omit<MailDeps, 'send'> & {
     readonly jobs: Jobs;
-    /** Absent: this installation sends no e-mail. */
+    /** Sends an e-mail. Absent if this installation has no e-mail configured. */
     readonly sendMail?: MailDeps['send'] | undefined;
     /** Removes what killed processes staged on this machine. */
     readonly removeDeadFolders?: () => Promise<unknown>;
-    /** The opaque id of a person. */
+    /** Returns a person's opaque id. */
     readonly idOf: (document: string) => string;
-    /** Reports made at once. */
+    /** Number of reports that this process generates concurrently. */
     readonly concurrency: number;
   };
 
 /**
- * Takes the jobs of reports until the job system is closed. `stop` puts the reports in hand back into the queue, for
- * another process to make: a large one takes longer than a stop may.
+ * Processes report jobs until the job system is closed. `stop` requeues the reports in progress for another
+ * process, because a large one would outlast the shutdown timeout.
  */
 export const workOnReports = async (deps: ReportWorkDeps): Promise<{ stop: () => void }> => {
   const { jobs, db, sendMail } = deps;
   const stopping = new AbortController();
   const takeTurn = async (attempt: number): Promise<void> => {
     const made = await runReport(deps, { signal: stopping.signal });
-    // The turn of a process that died comes back before its lease has run out: it is tried again after that.
+    // A dead process's job can be redelivered before its lease expires, so queue another for after the
+    // expiry.
     if (made === null && attempt > 0 && !stopping.signal.aborted)
       await transaction(db, (tx) => enqueueReportJob(jobs, tx, { afterSeconds: leaseSeconds }));
   };
-  // One fetcher each: jobs that are fetched together also end together, and a small report would wait for a large one.
+  // One worker per slot: jobs fetched in a batch also complete together, so a small report would wait for a
+  // large one.
   for (let slot = 0; slot < deps.concurrency; slot++)
     await jobs.work(reportQueue, 1, (_, { attempt }) => takeTurn(attempt));
   if (sendMail)

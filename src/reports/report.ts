@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { ProducedReport, ReportFormat, ReportRequest, ReportViewer } from './contract.ts';
 import type { reportSchema } from './view-schema.ts';
 
-/** Of its runs (`lastro runs --kind report`), its leases and its queue. */
+/** The name that reports use for their runs (`lastro runs --kind report`), leases and queue. */
 export const reportKind = 'report';
 
 export type ReportStatus = z.output<typeof reportSchema>['status'];
@@ -16,25 +16,25 @@ const statusInTable: Readonly<Record<ReportStatus, string>> = {
   expired: 'expirado',
 };
 
-/** The status of a row of `relatorios`. */
+/** SQL that maps the status of a `relatorios` row to its API name. */
 export const statusSql = `CASE status_relatorio ${Object.entries(statusInTable)
   .map(([status, inTable]) => `WHEN '${inTable}' THEN '${status}'`)
   .join(' ')} END`;
 
 /**
- * Why a report failed. `not_allowed`: a right to it was withdrawn. `too_large`: it does not fit its format.
- * `time_limit`: it took longer than a report may. `interrupted`: the processes that made it died again and again.
- * `technical`: a part of the installation did not work; the log says which.
+ * Why a report failed. `not_allowed`: a required right was withdrawn. `too_large`: it exceeds its format's
+ * limits. `time_limit`: it timed out. `interrupted`: the process died in every attempt. `technical`: an
+ * internal error, detailed in the log.
  */
 export type ReportFailure = NonNullable<z.output<typeof reportSchema>['failure']>;
 
-/** Whom to tell of the end, beside the portal. */
+/** Where to send a notification when the report finishes, in addition to the portal. */
 export type Notify = { readonly email?: string | undefined; readonly callbackUrl?: string | undefined };
 
-/** The finished file. `rows` equals what a count of its own expected, or there would be no file. */
+/** A completed report's stored file. `rows` was verified against an independent count. */
 export type ReportFile = Omit<ProducedReport, 'path' | 'expectedRows'> & {
   readonly key: string;
-  /** Only of a file that release 0.1.0 wrote, which named files differently. */
+  /** Stored file name. Set only for files written by release 0.1.0, which named them differently. */
   readonly name?: string | null;
 };
 
@@ -49,17 +49,17 @@ export type Report = {
   readonly notify: Notify;
   readonly status: ReportStatus;
   readonly failure: ReportFailure | null;
-  /** Fencing token: how often it was claimed. */
+  /** Fencing token, which increases each time the report is claimed. */
   readonly execution: number;
   readonly attempts: number;
-  /** Who had it made again after it had failed. */
+  /** The user who retried the report after it failed or was cancelled. */
   readonly retriedBy: string | null;
-  /** How far the run that makes it is; null before it is known. */
+  /** Progress of the report's run; null until known. */
   readonly progress: { readonly rows: number | null; readonly expectedRows: number | null } | null;
-  /** Stays known after the file has expired. */
+  /** The file's details, which are retained after the file has expired. */
   readonly file: ReportFile | null;
   readonly reusedFrom: string | null;
-  /** By which anybody who has the document can have it confirmed. */
+  /** The code with which anyone who has the document can verify it. */
   readonly verificationCode: string;
   readonly downloads: number;
   readonly createdAt: Date;
@@ -69,7 +69,7 @@ export type Report = {
   readonly noticeReadAt: Date | null;
 };
 
-/** The columns of `relatorios` as a `Report`, behind SELECT or RETURNING. */
+/** Select list that maps a `relatorios` row to a `Report`, for SELECT or RETURNING. */
 export const reportColumns = `relatorio_id AS id, cliente_id AS "clientId", solicitante AS subject, origem AS origin,
   finalidade AS purpose, pedido AS request, visao AS viewer, avisar AS notify, ${statusSql} AS status,
   CASE WHEN motivo_falha IS NOT NULL
@@ -90,15 +90,21 @@ export const isEnded = ({ status }: Pick<Report, 'status'>): boolean =>
 
 export const reportFolder = 'reports/';
 
-/** Where the file of one execution goes. Another execution has another key, so no two ever write the same object. */
+/**
+ * Returns the store key of one execution's file. Each execution has its own, so two never write the same
+ * object.
+ */
 export const fileKey = (id: string, execution: number, format: ReportFormat): string =>
   `${reportFolder}${id}/${execution}.${format}`;
 
-/** Where an engine may put objects while it reads for one execution. Housekeeping goes by the same rule as for files. */
+/**
+ * Returns the prefix for an engine's temporary objects during one execution. Housekeeping treats them like
+ * report files.
+ */
 export const scratchPrefix = (id: string, execution: number): string =>
   `${reportFolder}${id}/${execution}.meanwhile/`;
 
-/** The report and the execution that a key was written by. */
+/** Parses a store key into the report id and execution that wrote it. */
 export const ownerOfKey = (key: string): { id: string; execution: number } | undefined => {
   const [, id, execution] =
     /^reports\/(rpt_[0-9A-Z]{26})\/(\d{1,15})\.(?:[a-z]+|meanwhile\/.+)$/.exec(key) ?? [];
@@ -107,7 +113,7 @@ export const ownerOfKey = (key: string): { id: string; execution: number } | und
 
 export const isReportId = (text: string): boolean => /^rpt_[0-9A-Z]{26}$/.test(text);
 
-/** Without the API's address. */
+/** Returns the path of a report's verification URL, without the API's origin. */
 export const verificationPath = (code: string): string => `/v1/reports/verification/${code}`;
 
 const minute = new Intl.DateTimeFormat('sv-SE', {
@@ -117,8 +123,8 @@ const minute = new Intl.DateTimeFormat('sv-SE', {
 });
 
 /**
- * The name that a download is saved under: `area-orders-2026-01-31-16h05.csv`. The instant, of Brasília, is the one up to
- * which it covers orders: a CSV has no other place for it. Nothing of the data is in it.
+ * Returns a download's file name, such as `area-orders-2026-01-31-16h05.csv`. The time (Brasília) is the end
+ * of the report's coverage, which a CSV cannot record elsewhere. The name contains no report data.
  */
 export const fileName = ({
   request,

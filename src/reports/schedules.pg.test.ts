@@ -37,7 +37,7 @@ const requests = async (): Promise<object[]> =>
 const place = (change: object = {}) =>
   submitScheduledReports({ ...desk.parts.reports, log: silentLog(), ...change });
 
-/** As if the turn had come some days ago. */
+/** Makes a schedule overdue. */
 const makeDue = (id: string) =>
   desk.db.query(`UPDATE relatorios_programados SET proximo = '2026-01-01T09:00:00Z' WHERE programa_id = $1`, [
     id,

@@ -12,7 +12,7 @@ import { type SubmitDeps, submitReport } from './requests/submit.ts';
 
 const operation = operationsOf('reports');
 
-/** A schedule is kept for months, where an erasure would not look for a person. */
+/** Schedules cannot name a person, because they are stored for months and erasure does not search them. */
 const parametersWithoutPeople = reportRequestSchema.shape.parameters
   .unwrap()
   .pick({ areaId: true, contractId: true })
@@ -102,14 +102,17 @@ const viewOf = (row: Row): Schedule => ({
   format: row.pedido.format,
 });
 
-/** The first turn after an instant, both SQL: at six in the morning of the next day, week or month. */
+/**
+ * Returns SQL for the first occurrence after `at`: 06:00 São Paulo time on the next day, week or month. Both
+ * arguments are SQL.
+ */
 const turnAfter = (at: string, every: string): string =>
   `(date_trunc(${every}, ${at} AT TIME ZONE 'America/Sao_Paulo' - interval '6 hours') + ('1 ' || ${every})::interval + interval '6 hours') AT TIME ZONE 'America/Sao_Paulo'`;
 
 const longestDays = 366;
 const maxSchedules = 100;
 
-/** Schedules of the caller: to make, to see, to end. */
+/** HTTP routes to create, list and delete the caller's report schedules. */
 export const scheduleRoutes =
   (deps: SubmitDeps): Routes =>
   (app) => {
@@ -263,7 +266,10 @@ const placeTurn = async (deps: SubmitDeps, row: Row): Promise<string | null> => 
   }
 };
 
-/** To the next turn after now: what was missed while nothing ran is one report, not one for each day. */
+/**
+ * Advances a schedule to its first occurrence after now, so occurrences missed during downtime produce only
+ * one report.
+ */
 const moveOn = (
   db: Db,
   { programa_id: id, proximo: due }: Row,

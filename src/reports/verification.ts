@@ -10,7 +10,7 @@ import { verificationSchema } from './view-schema.ts';
 
 const operation = operationsOf('reports');
 
-/** What a document says of itself, for whoever wants it confirmed. */
+/** Returns the number, code and verification URL that are printed on a report. */
 export const documentOf = (
   { publicUrl }: { publicUrl: string },
   { id, verificationCode: code }: Pick<Report, 'id' | 'verificationCode'>,
@@ -18,7 +18,10 @@ export const documentOf = (
 
 type Verification = z.output<typeof verificationSchema>;
 
-/** @throws Problem `not-found` */
+/**
+ * Looks up a report by its verification code.
+ * @throws Problem `not-found`
+ */
 const verify = async (db: Db, code: string): Promise<Verification> => {
   const { rows } = await db.query<Omit<Verification, 'issuedAt'> & { issuedAt: Date }>(
     `SELECT relatorio_id AS number, terminado_em AS "issuedAt", pedido->>'format' AS format, hash_sha256 AS sha256,
@@ -39,7 +42,7 @@ const factsOf = ({ number, issuedAt, sha256, coveredUntil }: Verification) =>
     ['SHA-256 do arquivo', sha256],
   ] as const;
 
-/** Confirms a document to whoever has its code; in a browser as a page. */
+/** Public route that verifies a report by its code. Browsers get an HTML page. */
 export const verificationRoutes =
   ({ db }: { db: Db }): Routes =>
   (app) => {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-// What the routes of reports answer.
+// Response schemas of the report routes.
 
 export const reportStatuses = ['queued', 'running', 'completed', 'failed', 'cancelled', 'expired'] as const;
 export const reportFormats = ['csv', 'json', 'ndjson', 'parquet', 'xlsx', 'pdf'] as const;
@@ -196,7 +196,7 @@ export const verificationSchema = z
 
 const held = z.array(z.unknown());
 
-/** As `subject/subject.ts` gives it. */
+/** Response schema of the subject access report, which `subject/subject.ts` builds. */
 export const subjectReportSchema = z
   .object({
     subject: z.string().describe('The opaque id of the person.'),

@@ -7,7 +7,7 @@ export type ReportView = z.output<typeof reportSchema>;
 
 const isoOrNull = (date: Date | null): string | null => date?.toISOString() ?? null;
 
-/** Whether the file is there to be had: the row says so, and its time is not over. */
+/** Whether the report is completed and its file has not expired. */
 export const isDownloadable = ({ status, expiresAt }: Report, now: Date): boolean =>
   status === 'completed' && expiresAt !== null && expiresAt > now;
 

@@ -21,10 +21,13 @@ import type { Catalog, CatalogEntry, Swap, TableName } from '../iceberg/catalog.
 
 export type GlueCatalogOptions = {
   readonly region: string;
-  /** In place of AWS: a local stand-in. */
+  /** Overrides the AWS endpoint, for a local stand-in. */
   readonly endpoint?: string;
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string };
-  /** The entries follow another catalog (`mirror.ts`): each says which location was published. */
+  /**
+   * True if this catalog mirrors another (`mirror.ts`). Each entry then records the metadata location that
+   * was published.
+   */
   readonly mirror?: boolean;
   /**
    * Columns and location for the entry, so that Athena's console and Lake Formation show them; Iceberg readers
@@ -34,10 +37,10 @@ export type GlueCatalogOptions = {
 };
 
 /**
- * The AWS Glue Data Catalog, in the form of Java's `GlueCatalog`: an external table with the parameters
- * `table_type=ICEBERG`, `metadata_location` and `previous_metadata_location`. The commit is `UpdateTable` with the
- * `VersionId` that was read: Glue refuses it when another commit came between. It cannot join a Postgres
- * transaction, and says so.
+ * The AWS Glue Data Catalog, compatible with Java's `GlueCatalog`: each table is an external table with the
+ * parameters `table_type=ICEBERG`, `metadata_location` and `previous_metadata_location`. A commit is an
+ * `UpdateTable` with the `VersionId` that was read, which Glue rejects after a concurrent commit. It cannot
+ * join a Postgres transaction, and throws if given one.
  */
 export const glueCatalog = (options: GlueCatalogOptions): Catalog & { close: () => void } => {
   const { region, endpoint, credentials, mirror = false, describe } = options;
@@ -148,7 +151,8 @@ const swapTable = async (
       new UpdateTableCommand({
         DatabaseName,
         TableInput: await tableInput(place, table, found, to, from.metadataLocation),
-        // Without it Glue keeps a copy of the entry for every commit, and stops at its limit of versions.
+        // Without SkipArchive, Glue stores a table version for every commit and eventually hits its version
+        // limit.
         SkipArchive: true,
         VersionId: found.VersionId,
       }),
@@ -185,7 +189,10 @@ const create = async (place: Place, table: TableName, to: string): Promise<'done
   }
 };
 
-/** What others put on the entry (owner, description, Lake Formation's parameters) is kept. */
+/**
+ * Builds the Glue entry, preserving what others have set on it (owner, description, Lake Formation
+ * parameters).
+ */
 const tableInput = async (
   { describe, mirror }: Place,
   table: TableName,

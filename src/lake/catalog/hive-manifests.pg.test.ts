@@ -131,7 +131,7 @@ it('follows the commits of the commands that make them', async () => {
   await expect(readFile(join(env.LASTRO_HOME, 'store/hive/desk/plain/manifest'))).rejects.toThrow('ENOENT');
 });
 
-/** Makes a table of one column whose manifests are kept, with a row. */
+/** Creates an empty one-column table with Hive manifests enabled. */
 const keptTable = async (lake: Lake, table: string): Promise<void> => {
   await createTable(lake, table, { columns: [{ name: 'n', type: 'long' }] });
   await setHiveManifests(lake, await loadTable(lake, table), true);
@@ -200,7 +200,7 @@ it('are never left older than their table, however many publish at once, and one
   const both = [{ namespace: 'desk', name: 'full' }, table];
   await expect(failing(both)).rejects.toThrow('no space left');
   expect(await rowsShown(test.lake, 'hive/desk/busy/manifest')).toBe(4);
-  // What is known to be shown costs no reading before the table changes.
+  // A table that is already published causes no store reads until it changes.
   const asked: string[] = [];
   const counting = openHivePublisher({
     ...test.lake,

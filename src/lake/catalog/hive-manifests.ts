@@ -9,25 +9,29 @@ import { findTable, setProperties, tableFiles } from '../iceberg/tables.ts';
 import { hiveType } from './glue-columns.ts';
 import { forEachTable } from './mirror.ts';
 
-/** The property of a table whose manifests are kept for engines without Iceberg. */
+/** Table property that enables Hive manifests, for engines without Iceberg support. */
 const hiveProperty = 'lastro.hive-manifests';
 
 export const hasHiveManifests = ({ metadata }: Table): boolean =>
   metadata.properties[hiveProperty] === 'true';
 
-/** Beside the warehouse: in the table's own folder they would be orphans. */
+/**
+ * Key prefix of a table's Hive manifests. It is outside the warehouse, where orphan cleanup would delete
+ * them.
+ */
 const hivePrefix = ({ name }: Table): string => `hive/${name.namespace}/${name.name}/`;
 
 export const hiveLocation = (lake: Lake, table: Table): string => `${lake.store.url}/${hivePrefix(table)}`;
 
 /**
- * Shows a table to engines without Iceberg as a Hive table of symbolic links: one text file a partition,
- * `<column>=<value>/manifest`, that names its live data files (Hive's SymlinkTextInputFormat; Athena, Trino, Spark and
- * Hive read it). The folders of the data files cannot be shown so themselves: files that a compaction replaced stay in
- * them until their snapshots expire, and such an engine would count their rows twice.
+ * Exposes a table to engines without Iceberg as a Hive symlink table: one text file per partition,
+ * `<column>=<value>/manifest`, lists the live data files (Hive's SymlinkTextInputFormat, read by Athena,
+ * Trino, Spark and Hive). The data folders cannot be exposed directly: files replaced by a compaction stay
+ * there until their snapshots expire, so their rows would be counted twice.
  *
- * A partition's change is one put, so its readers see the files of one snapshot. Running twice changes nothing.
- * @throws ExpectedError if the table has delete files or files of an older partitioning; compaction removes both
+ * Each partition is updated with one put, so its readers see the files of one snapshot. Idempotent.
+ * @throws ExpectedError if the table has delete files or files of an older partitioning; compaction removes
+ * both
  */
 export const writeHiveManifests = async (
   lake: Lake,
@@ -76,7 +80,10 @@ const listableFiles = async (lake: Lake, table: Table): Promise<LiveFile[]> => {
   );
 };
 
-/** @throws ExpectedError if the table has Hive manifests, and they could not follow a rollback to this snapshot */
+/**
+ * @throws ExpectedError if the table has Hive manifests and they could not represent this snapshot after a
+ * rollback
+ */
 export const requireHiveCanFollow = async (lake: Lake, table: Table, snapshotId: string): Promise<void> => {
   if (!hasHiveManifests(table)) return;
   const metadata = { ...table.metadata, 'current-snapshot-id': snapshotId };
@@ -109,7 +116,7 @@ const textOf = async (lake: Lake, key: string): Promise<string | undefined> => {
   }
 };
 
-/** Keeps a table's manifests from now on, or no more: what others read then goes. */
+/** Enables or disables a table's Hive manifests. Disabling deletes the existing ones. */
 export const setHiveManifests = async (lake: Lake, table: Table, on: boolean): Promise<Table> => {
   const name = formatTableName(table.name);
   if (on) await listableFiles(lake, table);
@@ -125,9 +132,9 @@ export const setHiveManifests = async (lake: Lake, table: Table, on: boolean): P
 const lookAgainAfterMs = 3_600_000;
 
 /**
- * Brings the manifests of tables that have some up to date with the catalog. What was written here is not looked at again
- * before its table changes, or an hour has passed: one that was killed between its last put and its look back may have left
- * an older manifest.
+ * Returns a function that brings tables' Hive manifests up to date with the catalog. A published table is
+ * skipped until it changes or an hour has passed. The hourly check repairs stale manifests left by a process
+ * that was killed between its last put and its recheck.
  */
 export const openHivePublisher = (lake: Lake): ((tables: readonly TableName[]) => Promise<void>) => {
   const shown = new Map<string, { location: string; at: number }>();
@@ -147,9 +154,9 @@ export const openHivePublisher = (lake: Lake): ((tables: readonly TableName[]) =
 const maxAttempts = 10;
 
 /**
- * Writes the manifests of a table that has some, and looks back whether the table is still the same: of several that do
- * this at once, the one that puts last sees the newest commit, and none leaves an older one. Answers the metadata file
- * that was seen last; undefined where there is no table.
+ * Writes a table's Hive manifests, if enabled, and retries if the table changed meanwhile, so concurrent
+ * writers never leave stale manifests. Returns the last metadata location seen, or undefined if the table
+ * does not exist.
  */
 const refreshHiveManifests = async (lake: Lake, name: string): Promise<string | undefined> => {
   for (let attempt = 1; attempt <= maxAttempts; attempt++) {
@@ -166,7 +173,7 @@ const refreshHiveManifests = async (lake: Lake, name: string): Promise<string | 
   );
 };
 
-/** The statements that make the Hive table, for Athena, Hive and Spark. */
+/** Returns the DDL that creates the Hive table in Athena, Hive or Spark. */
 export const hiveStatements = (lake: Lake, table: Table): string => {
   const columns = partitionColumns(defaultSpec(table.metadata), table.metadata.schemas);
   const isPartition = new Set(columns.map(({ name }) => name));

@@ -68,7 +68,7 @@ describe('a mirror of the catalog in Glue', () => {
     await publishChanged().catch(() => {});
     glue.fault = () => undefined;
     const { metadataLocation } = await change(lake, 'm.b', '2');
-    // Another process, which knows nothing of what this one still owed.
+    // Simulates another process, which does not know which changes are still unpublished.
     const other = open();
     expect((await other.mirror.publishAll(lake.warehouse)).published).toEqual(['m.b']);
     expect((await to.load({ namespace: 'm', name: 'b' }))?.metadataLocation).toBe(metadataLocation);

@@ -3,15 +3,18 @@ import { type Catalog, formatTableName, isLakeTable, type TableName } from '../i
 
 export type CatalogMirror = {
   readonly publish: (tables: readonly TableName[]) => Promise<void>;
-  /** Publishes every table, and removes entries of tables under `warehouse` that are no more. Answers what it did. */
+  /**
+   * Publishes every table, and removes the entries of dropped tables under `warehouse`. Returns the names of
+   * both.
+   */
   readonly publishAll: (warehouse: string) => Promise<{ published: string[]; removed: string[] }>;
 };
 
 /**
- * Keeps the pointers of `to` (Glue) as those of `from` (PostgreSQL), where commits happen. The commit stays one row of
- * PostgreSQL, so that it can join a transaction; `to` shows the same metadata files a moment later. Nothing is
- * recorded of what is owed: the two are compared, so that publishing twice, late or after a crash ends the same.
- * Others may read through `to`, and must not write: an entry that they changed is left as it is, with an error.
+ * Copies metadata pointers from `from` (PostgreSQL), where commits happen, to `to` (Glue). A commit remains a
+ * one-row update that can join a transaction, and `to` catches up shortly after. Publishing compares the two
+ * catalogs instead of tracking pending changes, so it is idempotent and safe after a crash. Other engines
+ * must only read through `to`: an entry that they changed is left alone and reported as an error.
  */
 export const mirrorCatalog = ({ from, to }: { from: Catalog; to: Catalog }): CatalogMirror => ({
   publish: (tables) => forEachTable(tables, (table) => publish({ from, to }, table)),
@@ -23,7 +26,7 @@ export const mirrorCatalog = ({ from, to }: { from: Catalog; to: Catalog }): Cat
     const changed: string[] = [];
     await forEachTable([...tables, ...others], async (table) => {
       const name = formatTableName(table);
-      // Entries of others are none of our business.
+      // Skip entries that this lake did not publish.
       const isOurs =
         names.has(name) ||
         (await to.load(table).catch(warn(`skipped the Glue table ${name}`)))?.published?.startsWith(
@@ -68,7 +71,10 @@ const listEntries = async (
   return { entries, failures };
 };
 
-/** One table that fails keeps no other from its turn. @throws Error naming what failed, after the rest */
+/**
+ * Runs `work` for every table, continuing after failures.
+ * @throws Error listing all failures, after the last table
+ */
 export const forEachTable = async (
   tables: readonly TableName[],
   work: (table: TableName) => Promise<unknown>,
@@ -82,7 +88,7 @@ export const forEachTable = async (
 
 const maxAttempts = 10;
 
-/** Publishing over it would lose what another engine committed. */
+/** The error for a Glue entry that another engine committed to. Publishing over it would lose that commit. */
 const foreignCommit = (table: TableName): Error =>
   new Error(
     `${formatTableName(table)} in Glue has a commit that is not in the PostgreSQL catalog: another engine wrote through Glue, ` +
@@ -90,8 +96,8 @@ const foreignCommit = (table: TableName): Error =>
   );
 
 /**
- * Answers whether there was a difference. The entry of `to` is read before that of `from`, and swapped only as it was
- * read: of two that publish at once none can put an older pointer over a newer one.
+ * Publishes one table and returns whether the catalogs differed. `to` is read before `from` and updated by
+ * compare-and-swap, so concurrent publishers cannot replace a newer pointer with an older one.
  */
 const publish = async ({ from, to }: { from: Catalog; to: Catalog }, table: TableName): Promise<boolean> => {
   for (let attempt = 1; attempt <= maxAttempts; attempt++) {

@@ -263,7 +263,7 @@ describe.skipIf(!hasSeaweed())(
         const args = [join(root, 'test/peers/pyiceberg_rest.py'), `${desk.url}/iceberg`, token, table];
         return JSON.parse((await run(python, args, { env: { ...process.env, ...env } })).stdout);
       };
-      // Its rows are behind delete files of both Trino and Lastro.
+      // This table has delete files from both Trino and Lastro.
       expect(await read('silver.plain')).toMatchObject({
         ...sums,
         tables: expect.arrayContaining(['silver.plain']),
@@ -338,7 +338,7 @@ describe.skipIf(!hasSeaweed())(
         await sleep(1_000);
       await recover();
 
-      // Days later, maintenance has removed what the three attempts left, and nothing else.
+      // Days later, maintenance removes the leftovers of the three failed attempts, and nothing else.
       const later = { ...fixture.lake, clock: () => new Date(Date.now() + 6 * 86_400_000) };
       await using session = await openSession(later, { temporaryParent: home });
       const rewriteDeps = async () => ({ ...fixture.deps, lake: later, session });

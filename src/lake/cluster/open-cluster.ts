@@ -9,7 +9,7 @@ import type { Cluster } from './cluster.ts';
 type Catalogs = {
   readonly jdbc: Catalog;
   readonly mirror: CatalogMirror | undefined;
-  /** Glue itself, not as a mirror. */
+  /** Opens Glue as a regular catalog, not as a mirror. */
   readonly openGlue: () => Promise<Catalog & { readonly close: () => void }>;
 };
 

@@ -18,7 +18,7 @@ const trinoTypes: Readonly<Record<string, string>> = {
   binary: 'varbinary',
 };
 
-/** An Iceberg type as Trino and Athena write it. */
+/** Converts an Iceberg type to its Trino and Athena name. */
 export const trinoType = (type: PrimitiveType): string =>
   decimalOf(type) ? type : (trinoTypes[type] ?? 'varbinary');
 
@@ -34,7 +34,7 @@ export const icebergTypeOfTrino = (type: string): PrimitiveType | undefined => {
     | undefined;
 };
 
-/** `silver.bcb_sgs` as SQL. */
+/** Quotes a table name such as `silver.bcb_sgs` for SQL. */
 export const quoteTable = (name: string): string => {
   const dot = name.lastIndexOf('.');
   return `${quoteName(name.slice(0, dot))}.${quoteName(name.slice(dot + 1))}`;

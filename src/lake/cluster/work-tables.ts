@@ -15,7 +15,10 @@ import { writeDataFiles } from '../parquet/writer.ts';
 import type { Cluster } from './cluster.ts';
 import { partitionKeysSql, quoteTable } from './trino-sql.ts';
 
-/** A job on a cluster is stopped after this long. Older work tables belong to nobody, and orphans are kept longer. */
+/**
+ * Timeout of a cluster job. Older work tables are considered abandoned. Orphan files are retained for longer
+ * than this.
+ */
 export const maxWorkMs = 24 * 3_600_000;
 
 /** Athena's limit for one INSERT, and Trino's default for one writer. */
@@ -23,7 +26,7 @@ const partitionsPerInsert = 100;
 
 /** A temporary table that the cluster reads and writes. */
 export type WorkTable = {
-  /** Its name as SQL. */
+  /** The quoted table name. */
   readonly sql: string;
   readonly load: () => Promise<Table>;
 };
@@ -35,23 +38,28 @@ export type WorkTable = {
 export type Twin = WorkTable & {
   /** Inserts the rows of a relation that has these columns. Default: all of the table's. */
   readonly insert: (relation: string, columns?: readonly string[]) => Promise<void>;
-  /** What the cluster has done to the twin, as the files of a `replace` change. */
+  /** Returns the files that the cluster removed from and added to the twin, as a `replace` change. */
   readonly changes: () => Promise<{ replace: LiveFile[]; with: DataFile[] }>;
 };
 
-/** One job's statements and work tables on a cluster. Disposing of it stops the former and removes the latter. */
+/**
+ * One job's statements and work tables on a cluster. Disposal aborts the statements and removes the tables.
+ */
 export type Work = AsyncDisposable & {
   readonly query: (sql: string) => ReturnType<Awaited<ReturnType<Cluster['engine']>>['query']>;
   /** Runs a statement to its end. For small results only. */
   readonly rows: (sql: string) => Promise<Record<string, SqlValue>[]>;
   readonly create: (columns: TableDefinition['columns']) => Promise<WorkTable>;
-  /** A work table with the rows of a relation of DuckDB. */
+  /** Creates a work table from the rows of a DuckDB relation. */
   readonly upload: (
     session: DuckSession,
     relation: string,
     columns: TableDefinition['columns'],
   ) => Promise<WorkTable>;
-  /** `rows`: the twin starts with the table's rows as they were when it was loaded. No data is copied. */
+  /**
+   * Creates a twin of a table. With `rows`, it starts with the rows of the loaded snapshot. No data is
+   * copied.
+   */
   readonly twin: (table: Table, content: 'rows' | 'empty') => Promise<Twin>;
 };
 
@@ -184,7 +192,7 @@ const changesOf = async (lake: Lake, table: Table, content: 'rows' | 'empty', tw
   const folder = `${keyOf(lake.store, table.metadata.location)}/`;
   const stray = added.find(({ path }) => !keyOf(lake.store, path)?.startsWith(folder));
   if (stray) {
-    // It would be deleted with the twin.
+    // A file outside the real table's folder would be deleted with the twin.
     throw new ExpectedError(
       `the engine wrote ${stray.path} outside the folder of ${formatTableName(table.name)}: it must honour the table property write.data.path. Nothing was committed`,
       1,

@@ -9,8 +9,8 @@ import { findTable } from '../iceberg/tables.ts';
 import { openConfiguredLake } from '../open-lake.ts';
 
 /**
- * The lake of a command line's settings, and an engine over it. What is not asked for is not opened; what was opened is
- * closed at the end of the scope that has it by `await using`.
+ * The lake and SQL engine of a CLI command. Each is opened on first use, and closed when the `await using`
+ * scope ends.
  */
 export type CommandLake = AsyncDisposable & {
   readonly lake: () => Promise<Lake>;
@@ -38,8 +38,8 @@ export const openCommandLake = (context: CliContext): CommandLake => {
 };
 
 /**
- * Opens the lake, looks the table up and closes all behind the work.
- * @throws ExpectedError where there is no such table, or the name is none
+ * Opens the lake, runs `work` on the named table, and closes the lake.
+ * @throws ExpectedError if the table does not exist or the name is invalid
  */
 export const withTable = async (
   context: CliContext,

@@ -34,9 +34,9 @@ type Options = {
   json?: boolean;
 };
 
-/** `lastro ledger`: what has been done of every source, and what is missing. */
+/** `lastro ledger`: lists each source's processed and missing intervals. */
 export const addLedgerCommand = (program: Command, context: CliContext): void => {
-  // `--json` after a subcommand is the subcommand's.
+  // Positional options make a `--json` after a subcommand apply to that subcommand.
   program.enablePositionalOptions();
   const ledger = program
     .command('ledger')
@@ -111,7 +111,7 @@ const showLedger = async (
       found += 1;
       if (row.state === 'failed' || row.state === 'hole') bad += 1;
       if (found <= limit) yield batchOf([row]);
-      // What is not shown counts for `--check`.
+      // `--check` also counts the rows beyond the display limit.
       else if (!check) return;
     }
   };
@@ -121,7 +121,7 @@ const showLedger = async (
   if (check && bad > 0) throw new ExpectedError(`${bad} windows failed or are missing`, 1);
 };
 
-/** Intervals of the filter, then the gaps between them where holes are asked for. */
+/** Yields the intervals that match the filter, then the gaps between them if the filter includes holes. */
 async function* ledgerEntries(db: Db, filter: IntervalFilter): AsyncGenerator<Interval | Hole> {
   yield* allIntervals(db, filter);
   if (filter.states && !filter.states.includes('hole')) return;

@@ -23,7 +23,10 @@ import { openCommandLake, withTable } from './dependencies.ts';
 
 const tableArgument = ['<name>', 'table name, as namespace.table'] as const;
 
-/** `lastro table compact|expire|orphans|rollback NAME`: a table's upkeep. Each may run while others write. */
+/**
+ * `lastro table compact|expire|orphans|rollback NAME`: table maintenance commands. All are safe alongside
+ * concurrent writers.
+ */
 export const addMaintenanceCommands = (table: Command, context: CliContext): void => {
   table
     .command('compact')
@@ -156,7 +159,7 @@ wrote to the table ends, and within a minute of any commit if a worker is runnin
     );
 };
 
-/** DuckDB and a cache of files, until `opened` is disposed of. */
+/** Opens a DuckDB session and a file cache, which live until `opened` is disposed of. */
 const openRewriteDeps = async (
   context: CliContext,
   lake: Lake,
@@ -188,7 +191,7 @@ const maintain = async (
     ({ fence, signal, progress, note }) =>
       maintainTables(lake, {
         signal,
-        // For the first table that has something to join.
+        // Opened lazily, for the first table that needs compaction.
         rewriteDeps: openOnce(async () => ({
           ...(await openRewriteDeps(context, lake, opened)),
           pool,
@@ -235,7 +238,7 @@ const compact = (
     await writeOutput(context, options.json, { ...counts, snapshotId: committed?.snapshotId ?? null }, text);
   });
 
-/** The instant that is so old, or that was named. */
+/** A parsed `--older-than` value: returns the cutoff time, from either a relative age or an absolute time. */
 type Age = (now: Date) => Date;
 
 const units: Record<string, number> = { m: 60_000, h: 3_600_000, d: 86_400_000 };

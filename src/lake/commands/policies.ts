@@ -9,7 +9,7 @@ import { openCommandLake } from './dependencies.ts';
 
 type Options = { catalog?: string; account?: string; areas?: string };
 
-/** `lastro policies`: who may see what, in the words of the engines that keep to it themselves. */
+/** `lastro policies`: prints the lake's access policies as Trino rules or Lake Formation filters. */
 export const addPoliciesCommand = (program: Command, context: CliContext): void => {
   program
     .command('policies')

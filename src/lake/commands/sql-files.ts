@@ -20,7 +20,10 @@ export type FileReading = {
   readonly notice: (text: string) => void;
 };
 
-/** A piece of the query, from the byte `at`, that names a file. With `encoding` it is the path in an explicit `read_csv`. */
+/**
+ * A file reference in the query, at byte offset `at`. If `encoding` is set, it is the path argument of an
+ * explicit `read_csv`.
+ */
 type Mention = {
   readonly at: number;
   readonly source: string;
@@ -55,7 +58,7 @@ const findMentions = (sql: Buffer, tree: Node): Mention[] => {
       mention(children[0], literal, path),
       mention(value, literal, constantOf(value)?.value),
     ];
-    // DuckDB knows these three by itself.
+    // DuckDB supports these three encodings natively.
     return file && encoding && !/^(utf-8|utf-16|latin-1)$/i.test(encoding.pattern)
       ? { ...file, encoding }
       : undefined;
@@ -119,8 +122,8 @@ const rewrite = async (reading: FileReading, sql: string, signal: AbortSignal): 
 };
 
 /**
- * DuckDB with Lastro's table reader in front: `FROM 'file.csv'` and `read_csv('file.csv')` are read as `lastro load`
- * reads them. A `read_csv` with options stays DuckDB's own.
+ * Wraps the DuckDB engine so that `FROM 'file.csv'` and `read_csv('file.csv')` are parsed as `lastro load`
+ * parses them. A `read_csv` with options is left to DuckDB.
  */
 export const withFileReader = (engine: LakeEngine, reading: FileReading): LakeEngine => {
   const open = async (sql: string, options: QueryOptions) => {

@@ -1,10 +1,10 @@
 import { csvHeader, csvRow } from '../engines/csv.ts';
 import type { Batch, Column, SqlValue } from '../engines/engine.ts';
 
-/** Takes text and waits while its reader is slow. */
+/** Writes text, and applies backpressure if the reader is slow. */
 export type Sink = (text: string) => Promise<void>;
 
-/** Rows that are objects with the same keys. */
+/** Builds a batch from objects that all have the same keys. */
 export const batchOf = (rows: readonly Record<string, SqlValue>[]): Batch => ({
   columns: Object.entries(rows[0] ?? {}).map(([name, value]) => ({
     name,
@@ -18,7 +18,10 @@ type Batches = AsyncIterable<Batch> | readonly Batch[];
 
 export type Written = { readonly rows: number; readonly truncated: boolean };
 
-/** An array of objects, a row a line. Cut off (no closing bracket) when the query fails on the way. */
+/**
+ * Writes a JSON array of objects, one row per line. If the query fails midway, the closing bracket is
+ * missing.
+ */
 export const writeJson = async (batches: Batches, sink: Sink): Promise<Written> => {
   let rows = 0;
   let truncated = false;
@@ -36,7 +39,7 @@ export const writeJson = async (batches: Batches, sink: Sink): Promise<Written> 
   return { rows, truncated };
 };
 
-/** RFC 4180 with a header. */
+/** Writes RFC 4180 CSV with a header. */
 export const writeCsv = async (batches: Batches, sink: Sink): Promise<Written> => {
   let rows = 0;
   let truncated = false;
@@ -84,7 +87,7 @@ export const writeTable = async (batches: Batches, sink: Sink): Promise<Written>
   return { rows, truncated };
 };
 
-/** By the name that `--format` and `.format` take. */
+/** The writers, keyed by the names that `--format` and `.format` accept. */
 export const writers = { table: writeTable, json: writeJson, csv: writeCsv };
 
 export type TextFormat = keyof typeof writers;
@@ -118,7 +121,7 @@ const cell = (value: SqlValue): string => {
     : `${points.slice(0, widestCell - 1).join('')}…`;
 };
 
-/** What a terminal would obey is shown instead: data must not move the cursor or change the title. */
+/** Escapes control characters, so that data cannot move the terminal's cursor or change its title. */
 const visible = (text: string): string =>
   text.replace(/[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu, spelled);
 

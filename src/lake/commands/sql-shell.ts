@@ -34,7 +34,7 @@ export type ShellDeps = {
   readonly limits: QueryOptions;
 };
 
-/** Names to complete: read when the shell starts, so that the Tab key never waits. Without a catalog there are none. */
+/** Loads table and column names for completion. Called at shell startup, so that Tab never blocks. */
 const loadNames = async (lake: ShellDeps['lake']): Promise<string[]> => {
   const opened = await lake();
   const tables = await listTables(opened);
@@ -55,7 +55,10 @@ export const complete = (line: string, names: readonly string[]): [string[], str
   return [names.filter(begins), word];
 };
 
-/** `lastro sql` at a terminal: asks, answers, and remembers what was asked (CPF, e-mail and phone masked on disk). */
+/**
+ * Runs the interactive `lastro sql` shell. CPFs, e-mail addresses and phone numbers are masked in the saved
+ * history.
+ */
 export const runShell = async (context: CliContext, deps: ShellDeps): Promise<void> => {
   const { stdin, stdout, stderr } = context;
   const historyFile = join(context.config().LASTRO_HOME, 'sql-history');
@@ -140,7 +143,7 @@ export const runShell = async (context: CliContext, deps: ShellDeps): Promise<vo
   await writeFile(historyFile, `${history}\n`, { mode: 0o600 }).catch(() => {});
 };
 
-/** Through the pager where the text is longer than the screen. */
+/** Prints the text, through the pager if it is longer than the screen. */
 const page = async ({ stdout, env }: CliContext, text: string): Promise<void> => {
   const height = 'rows' in stdout && typeof stdout.rows === 'number' ? stdout.rows : Number.POSITIVE_INFINITY;
   if (text.split('\n').length < height) return write(stdout, text);
@@ -149,7 +152,7 @@ const page = async ({ stdout, env }: CliContext, text: string): Promise<void> =>
     const pager = spawn(program, args, { stdio: ['pipe', 'inherit', 'inherit'] });
     pager.once('error', () => resolve(false));
     pager.once('close', () => resolve(true));
-    // Left before its end.
+    // Ignore EPIPE: the user may quit the pager before the end.
     pager.stdin.on('error', () => {});
     pager.stdin.end(text);
   });

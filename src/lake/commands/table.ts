@@ -7,7 +7,7 @@ import { withTable } from './dependencies.ts';
 import { addMaintenanceCommands } from './maintenance.ts';
 import { batchOf, writeTable } from './sql-output.ts';
 
-/** `lastro table NAME`: one table in full. */
+/** `lastro table NAME`: shows a table's schema, partitions, files and snapshots. */
 export const addTableCommand = (program: Command, context: CliContext): void => {
   program.enablePositionalOptions();
   const table = program
@@ -66,7 +66,7 @@ const writeText = async (context: CliContext, description: TableDescription): Pr
   await section(context, 'Branches and tags', description.refs);
 };
 
-/** What makes a table slow: many small files, a long history. */
+/** Summarises the two causes of a slow table: many small files and a long snapshot history. */
 const healthText = ({ files, smallFiles, snapshots, partitions }: TableDescription): string =>
   `${smallFiles} of ${files} files are small, ${snapshots.length} snapshots since ${snapshots[0]?.at ?? 'never'}` +
   (smallFiles > 8 * Math.max(1, partitions.length) ? '; run `lastro table compact`' : '');

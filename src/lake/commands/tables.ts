@@ -7,7 +7,7 @@ import { configuredPolicies } from '../policies/policies.ts';
 import { openCommandLake } from './dependencies.ts';
 import { batchOf, writeTable } from './sql-output.ts';
 
-/** `lastro tables`: what is in the lake. */
+/** `lastro tables`: lists the lake's tables and views. */
 export const addTablesCommand = (program: Command, context: CliContext): void => {
   program
     .command('tables')
@@ -42,6 +42,9 @@ export const addTablesCommand = (program: Command, context: CliContext): void =>
 
 type Options = { json?: boolean; views?: 'trino' | 'athena' };
 
-/** In Trino a view would else show what its maker may see; in Athena it always shows what its reader may. */
+/**
+ * Trino needs SECURITY INVOKER, or the view would run with its creator's permissions. Athena always uses the
+ * reader's.
+ */
 const createViewSql = ({ name, sql }: LakeView, engine: 'trino' | 'athena'): string =>
   `CREATE OR REPLACE VIEW ${name}${engine === 'trino' ? ' SECURITY INVOKER' : ''} AS${sql};`;

@@ -12,7 +12,10 @@ import { textLiteral } from './trino-types.ts';
 
 const downloadsAtOnce = 4;
 
-/** @throws QueryError Athena writes to S3 only */
+/**
+ * Returns the S3 URL of a path in the scratch area.
+ * @throws QueryError if the store is not on S3, the only place Athena can write to
+ */
 export const scratchUrl = ({ store, prefix }: Scratch, below: string): string => {
   if (!store.url.startsWith('s3://'))
     throw new QueryError(`Athena needs an object store on S3 to write to, found ${store.url}`, {
@@ -21,13 +24,14 @@ export const scratchUrl = ({ store, prefix }: Scratch, below: string): string =>
   return `${store.url}/${prefix}${below}`;
 };
 
-/** Its target must be empty, which a prefix of this query alone is. */
+/** Builds the UNLOAD statement. Athena requires an empty target, so each query has its own prefix. */
 export const unloadSql = (query: string, scratch: Scratch): string =>
   `UNLOAD (${query}\n) TO ${textLiteral(scratchUrl(scratch, 'data/'))} WITH (format = 'PARQUET', compression = 'SNAPPY')`;
 
 /**
- * Brings the files of a finished UNLOAD here, as one Parquet file. Listing finds all of them (S3 lists what was written
- * before), and the manifest, where Athena put it into this place too, must name the same ones.
+ * Downloads the files of a finished UNLOAD and merges them into one Parquet file. S3 listings are strongly
+ * consistent, so listing finds them all. If Athena's manifest is in the same store, it must name the same
+ * files.
  */
 export const collectUnloaded = async (
   { scratch, execution, signal }: { scratch: Scratch; execution: QueryExecution; signal: AbortSignal },
@@ -58,7 +62,7 @@ const checkManifest = async (
   objects: readonly StoredObject[],
 ): Promise<void> => {
   const key = keyOf(store, execution.Statistics?.DataManifestLocation ?? '');
-  // A workgroup that enforces its own settings keeps it elsewhere.
+  // A workgroup that enforces its own settings writes the manifest outside this store.
   if (key === null) return;
   const manifest = await (await store.get(key)).bytes();
   const named = manifest
@@ -89,7 +93,7 @@ const joinParts = async (
   return { rows, bytes: (await stat(file)).size };
 };
 
-/** Removes everything that is in the place. */
+/** Deletes all objects under the scratch prefix. */
 export const clearScratch = async ({ store, prefix }: Scratch): Promise<void> => {
   const keys = (await Array.fromAsync(store.list(prefix))).map(({ key }) => key);
   await mapSettled(keys, downloadsAtOnce, (key) => store.remove(key));

@@ -28,14 +28,14 @@ import { textLiteral, trinoTimestamp } from './trino-types.ts';
 import { exactDouble, exactInteger } from './values.ts';
 
 export type AthenaOptions = {
-  /** Region, endpoint, credentials: as the AWS SDK takes them. */
+  /** AWS SDK client configuration: region, endpoint and credentials. */
   readonly client: AthenaClientConfig;
   readonly workGroup: string;
-  /** Glue's name for the lake: `AwsDataCatalog`. */
+  /** Athena's name for the Glue catalog. Default: `AwsDataCatalog`. */
   readonly catalog?: string;
-  /** Where answers are stored, unless the work group says so: `s3://bucket/prefix/`. */
+  /** Location for query results, as `s3://bucket/prefix/`, unless the workgroup sets one. */
   readonly outputLocation?: string;
-  /** Between looks at a running query; doubles up to 2 s. */
+  /** Initial interval for polling a running query, in ms. It doubles up to 2 s. */
   readonly pollMs?: number;
   /** Results with more rows are exported with UNLOAD if possible. Default: 10,000, which is ten sequential pages. */
   readonly maxPagedRows?: number;
@@ -43,24 +43,27 @@ export type AthenaOptions = {
   readonly writable?: boolean;
 };
 
-/** The API takes no longer one. */
+/** The Athena API's maximum length of an execution parameter. */
 const longestParameter = 1_024;
 
 /**
- * Amazon Athena: a query is started, looked at until it is over, and its answer is read a page of 1,000 rows at a
- * time from where Athena has stored it. Athena gives nested values as its own text, in which a comma is not to be
- * told from a comma: `CAST(x AS JSON)` in the query makes it readable; here it stays text.
+ * Opens an Amazon Athena engine. It starts a query, polls until it finishes, and reads the stored result in
+ * pages of 1,000 rows. Nested values stay in Athena's own text form, whose separators are ambiguous; use
+ * `CAST(x AS JSON)` in the query to make them parseable.
  *
- * A Parquet export of many rows with a scratch place goes by UNLOAD: all workers of Athena write at once, and the files
- * are joined here. Its types are those that Hive's tables have: no time zones.
+ * A large Parquet export with a scratch area uses UNLOAD: Athena's workers write in parallel, and the files
+ * are merged locally. UNLOAD uses Hive types, which have no time zones.
  */
 export const openAthenaEngine = (options: AthenaOptions): LakeEngine => {
-  // Throttled calls (TooManyRequestsException) are repeated by the SDK, with growing waits; a query is not started
-  // twice by that, because each start carries a token of its own.
+  // The SDK retries throttled calls (TooManyRequestsException) with backoff. A retry cannot start a query
+  // twice, because each start carries an idempotency token.
   const client = new AthenaClient({ maxAttempts: 6, requestHandler: awsRequests(), ...options.client });
   const closing = new AbortController();
 
-  /** Runs the statement, and gives what `read` makes of it when it has succeeded. It is stopped if that never happens. */
+  /**
+   * Runs the statement and, once it succeeds, yields the output of `read`. On an abort or error, the query is
+   * stopped in Athena.
+   */
   async function* run<T>(
     statement: string,
     queryOptions: QueryOptions,
@@ -85,7 +88,7 @@ export const openAthenaEngine = (options: AthenaOptions): LakeEngine => {
           .send(new StopQueryExecutionCommand({ QueryExecutionId: running }))
           .catch(() => undefined);
       }
-      // What can't be removed now is left to whoever keeps the place in order.
+      // If this cleanup fails, the owner of the scratch area removes the objects later.
       if (queryOptions.scratch) await clearScratch(queryOptions.scratch).catch(() => undefined);
     }
   }
@@ -135,7 +138,7 @@ const startQuery = async (
   statement: string,
   { parameters = [], scratch }: QueryOptions,
 ): Promise<string> => {
-  // Athena takes a value as it would stand in the query: a text between quotes.
+  // Athena expects each parameter as a SQL literal, so strings are quoted.
   const values = parameters.map(textLiteral);
   const tooLong = values.find((value) => value.length > longestParameter);
   if (tooLong !== undefined)
@@ -143,7 +146,7 @@ const startQuery = async (
       `expected parameters of at most ${longestParameter} characters for Athena, found one of ${tooLong.length}`,
     );
   const outputLocation = scratch ? scratchUrl(scratch, 'answers/') : options.outputLocation;
-  // Not aborted half way: a query that was started but whose id is not known could not be stopped.
+  // No abort signal here: a query that started without returning its id could never be stopped.
   const started = await client.send(
     new StartQueryExecutionCommand({
       QueryString: statement,
@@ -172,7 +175,7 @@ const untilOver = async (
     if (execution && state === 'SUCCEEDED') return execution;
     if (state === 'FAILED' || state === 'CANCELLED') {
       const reason = execution?.Status?.StateChangeReason ?? 'no reason given';
-      // Category 2 is the user's; 1 is Athena's own, 3 is other.
+      // Athena's error categories: 1 is a system error, 2 a user error, 3 other.
       const fault = execution?.Status?.AthenaError?.ErrorCategory === 2 ? 'query' : 'engine';
       throw new QueryError(`Athena ${state.toLowerCase()} query ${id}: ${reason}`, { fault });
     }
@@ -193,7 +196,7 @@ async function* pages(
       name: info.Name ?? '',
       type: info.Type === 'decimal' ? `decimal(${info.Precision}, ${info.Scale})` : (info.Type ?? 'unknown'),
     }));
-    // The first row of a SELECT's answer is its header.
+    // The first row of a SELECT result is the header.
     const given = (page.ResultSet?.Rows ?? []).slice(first && execution.StatementType === 'DML' ? 1 : 0);
     const rows = given.map(({ Data }) =>
       columns.map(({ type }, n) => fromAthena(Data?.[n]?.VarCharValue, type)),
@@ -203,7 +206,7 @@ async function* pages(
   }
 }
 
-/** Every value comes as text; a missing one is null. */
+/** Converts an Athena value. Athena sends every value as text, and omits nulls. */
 const fromAthena = (text: string | undefined, type: string): SqlValue => {
   if (text === undefined) return null;
   switch (type) {

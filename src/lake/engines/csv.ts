@@ -1,10 +1,13 @@
 import type { Column, SqlValue } from './engine.ts';
 
-/** A field of RFC 4180: quoted where it has a quote, a comma, a line break or space at its ends. Null is empty. */
+/**
+ * Formats an RFC 4180 field, quoted if it has a quote, a comma, a line break, or leading or trailing
+ * whitespace. Null is an empty field.
+ */
 const csvField = (value: SqlValue | undefined): string => {
   if (value === null || value === undefined) return '';
   const text = typeof value === 'object' ? JSON.stringify(value) : String(value);
-  // An empty text is quoted: it is not the same as null.
+  // An empty string is quoted to distinguish it from null.
   return text === '' || /[",\r\n]|^\s|\s$/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 };
 

@@ -1,14 +1,18 @@
 import { lower, type Node, type TableReference, text, visit } from './duckdb-statement.ts';
 
-/** What precedes a function's name, in lower case: its schema, or the column in `cpf.trim()` and `t.cpf.trim()`. */
+/**
+ * Returns the lower-case qualifiers before a function's name: its schema, or the column in `cpf.trim()` and
+ * `t.cpf.trim()`.
+ */
 export const receiverOf = (node: Node): string[] =>
   node.class === 'FUNCTION' || node.class === 'WINDOW'
     ? [lower(node.catalog), lower(node.schema)].filter((part) => part !== '')
     : [];
 
 /**
- * Names of the columns that a query may read of a table, in lower case. `all` where it takes them without a name: `*`,
- * `COLUMNS(…)`, a whole row by the table's name, a place (`#1`), a natural join, a pivot, or the table under other names (`t(a, b)`).
+ * Returns the lower-case names of a table's columns that a query may read. Returns `all` if it reads columns
+ * without naming them: `*`, `COLUMNS(…)`, a whole-row reference, a positional reference (`#1`), a natural
+ * join, a pivot, or column aliases (`t(a, b)`).
  */
 export const columnsRead = (tree: Node, { node, table }: TableReference): ReadonlySet<string> | 'all' => {
   const names = new Set<string>();

@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
 import { confineToFiles } from './duckdb-confinement.ts';
 
-// The second wall alone: these statements go straight to the confined DuckDB, as if the parser's check were not there.
+// Tests the second line of defence in isolation: these statements bypass the parser's check and go straight
+// to the confined DuckDB.
 
 let folder: string;
 let session: DuckSession;

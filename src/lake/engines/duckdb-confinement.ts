@@ -2,12 +2,12 @@ import type { DuckDBConnection } from '@duckdb/node-api';
 import { quoteText } from '../../platform/duckdb/session.ts';
 
 /**
- * From here on the connection's DuckDB opens these files and no other, neither to read nor to write; it loads nothing,
- * and its settings, with the limits of memory and space, can't be changed any more, this one included. (A folder could
- * be allowed too, but a query needs no more than its own files, and DuckDB has no folders that are only read.)
+ * Restricts the connection's DuckDB to these files, for both reads and writes. It also blocks extension
+ * loading and locks all settings, including the memory and disk limits. Files are allowed individually
+ * because DuckDB has no read-only directories.
  *
- * It is the second wall, not the only one: `COPY … TO` may still write over these same files, and in DuckDB 1.5.6
- * `CALL enable_logging(storage = 'file')` ends the process. `parseStatement` lets neither in.
+ * This is only the second line of defence: `COPY … TO` can still overwrite the allowed files, and in DuckDB
+ * 1.5.6 `CALL enable_logging(storage = 'file')` crashes the process. `parseStatement` rejects both.
  */
 export const confineToFiles = async (
   connection: DuckDBConnection,

@@ -13,8 +13,9 @@ import { memberName } from './duckdb-values.ts';
 import type { CopyTarget } from './engine.ts';
 
 /**
- * The SELECT that gives a relation's columns as the port promises them in text formats, written by DuckDB itself:
- * a million rows take seconds that way, half a minute through JavaScript. Parquet keeps its types.
+ * Returns a SELECT that formats a relation's columns as `SqlValue` specifies, for CSV and NDJSON exports.
+ * DuckDB formats a million rows in seconds, whereas JavaScript takes half a minute. Parquet keeps the native
+ * types.
  */
 export const exportProjection = async (
   connection: DuckDBConnection,
@@ -39,7 +40,10 @@ const isNested = (type: DuckDBType): boolean =>
   type instanceof DuckDBStructType ||
   type instanceof DuckDBMapType;
 
-/** `value` as SQL text whose JSON or CSV form is the port's (see SqlValue). `depth` names the lambdas' variables. */
+/**
+ * Returns SQL that converts `value` to the JSON or CSV form of `SqlValue`. `depth` keeps nested lambda
+ * variables distinct.
+ */
 const convert = (value: string, type: DuckDBType, json: boolean, depth = 0): string => {
   if (type instanceof DuckDBDecimalType || type.alias === 'JSON') return `CAST(${value} AS VARCHAR)`;
   switch (type.typeId) {

@@ -23,7 +23,7 @@ const schema: Schema = {
   fields: fields.map(([name, type], n) => ({ id: n + 1, name, required: false, type })),
 };
 
-/** The conditions of each mention, in the order of the text. */
+/** Returns the pruning conditions of each table reference, in query order. */
 const pruned = async (sql: string): Promise<Condition[][]> => {
   const { tree, tables } = await parseStatement(connection, sql);
   const filters = findFilters(tree);

@@ -4,7 +4,7 @@ import type { Schema, Type } from '../iceberg/schema/schema.ts';
 import type { Literal } from '../iceberg/values.ts';
 import { type Constant, constantOf, isNode, lower, type Node, text, visit } from './duckdb-statement.ts';
 
-/** `column op constants` as it stands in a WHERE, for one mention of a table. */
+/** A `column op constants` condition from a WHERE clause, for one table reference. */
 type Filter = {
   readonly column: string;
   readonly op: Comparison | 'in';
@@ -12,12 +12,12 @@ type Filter = {
 };
 
 /**
- * Finds, for each mention of a table, the conditions that every row of it must meet to count in the answer: simple
- * comparisons with constants, joined by AND, in the WHERE of the SELECT that names the table. Everything else is
- * passed over, so files are only ever left out that cannot matter; the query itself still filters the rows.
+ * Finds the conditions that can prune files for each table reference: simple comparisons with constants,
+ * joined by AND, in the WHERE of the SELECT that names the table. Other conditions are ignored, so only
+ * irrelevant files are skipped; the query itself still filters the rows.
  *
- * Comparisons reject nulls, so they also hold for the outer side of a join: a row that is left out there would have
- * become a null-extended row, which the same comparison removes.
+ * Comparisons reject nulls, so pruning is also safe on the nullable side of an outer join: a pruned row would
+ * have become a null-extended row, which the same comparison removes.
  */
 export const findFilters = (tree: Node): Map<Node, Filter[]> => {
   const filters = new Map<Node, Filter[]>();
@@ -36,8 +36,8 @@ export const findFilters = (tree: Node): Map<Node, Filter[]> => {
 
 type Relation = { readonly node: Node; readonly prunable: boolean };
 
-// Joins whose answer for one row of a side does not depend on the side's other rows. A positional join goes by the
-// row's place and an ASOF join by its nearest neighbour: leaving rows out would change them.
+// Join types in which a row's matches do not depend on the other rows of its side. Pruning would change the
+// result of a positional join (row position) or an ASOF join (nearest neighbour).
 const plainJoins = new Set(['REGULAR', 'CROSS', 'NATURAL']);
 
 const relationsOf = (from: Node, prunable = true): Relation[] => {
@@ -98,9 +98,9 @@ const one = (column: unknown, op: Filter['op'], values: unknown[]): { path: stri
 };
 
 /**
- * The mention that a column belongs to, only where there is no doubt: `alias.column` with one such alias in this
- * FROM, or a bare column where FROM has one relation. (A bare name that the table does not have belongs to an outer
- * query; `toPredicate` drops it.)
+ * Returns the table reference that a column unambiguously belongs to: `alias.column` with one such alias in
+ * this FROM, or a bare column if FROM has one relation. A bare name that the table lacks belongs to an outer
+ * query, and `toPredicate` drops it.
  */
 const ownerOf = (path: readonly string[], relations: readonly Relation[]): Node | undefined => {
   if (path.length > 2) return undefined;
@@ -116,9 +116,9 @@ const ownerOf = (path: readonly string[], relations: readonly Relation[]): Node 
 };
 
 /**
- * The filters as a predicate over the table's columns. A filter is dropped where the engine would compare anything
- * but the column's own values with a constant of the column's own type (an implicit cast of the column, a text
- * that is not plainly a date, a constant with a fraction against an integer).
+ * Converts filters to a predicate over the table's columns. A filter is dropped unless it compares the column
+ * with a constant of the same type, which excludes implicit casts of the column, ambiguous date strings, and
+ * fractions against an integer column.
  */
 export const toPredicate = (filters: readonly Filter[], schema: Schema): Predicate =>
   filters.flatMap(({ column, op, constants }): Condition[] => {
@@ -149,7 +149,7 @@ const toLiteral = (constant: Constant, type: Type, op: Filter['op']): Literal | 
   if (type === 'int' || type === 'long')
     return integers.has(constant.type) && cast === undefined ? integer(value) : undefined;
   if (type === 'double') {
-    // NaN lies outside of the files' bounds, and for DuckDB it is the greatest value.
+    // File bounds exclude NaN, and DuckDB sorts NaN above all values, so `>` and `>=` cannot prune.
     return op !== '>' && op !== '>=' && cast === undefined && integers.has(constant.type)
       ? integer(value)
       : undefined;

@@ -21,7 +21,7 @@ describe('a statement', () => {
     ['SUMMARIZE n.a', ['n.a']],
     ['SELECT * FROM (PIVOT n.a ON x IN (1) USING sum(y))', ['n.a']],
     ['SELECT * FROM "a.b"."Ordens"', ['a.b.Ordens']],
-    // Alone: whether there is one table of that name is the catalog's to say, and files are in no catalog.
+    // Unqualified names are accepted here. The catalog resolves them later, and a file path matches no table.
     ['SELECT * FROM ordens JOIN t AT (VERSION => 1) ON true', ['.ordens', '.t']],
     ["SELECT * FROM '/etc/passwd'", ['./etc/passwd']],
     ['WITH c AS (FROM ordens) SELECT * FROM C', ['.ordens']],
@@ -30,7 +30,7 @@ describe('a statement', () => {
   });
 
   it.each([
-    // other statements
+    // Statements other than a single SELECT.
     "COPY n.t TO '/tmp/x.csv'",
     "COPY (SELECT 1) TO '/tmp/x.csv'",
     "ATTACH '/tmp/x.db'",
@@ -63,7 +63,7 @@ describe('a statement', () => {
     '-- nothing',
     'SELEC 1',
     'SELECT 1 \0 COPY',
-    // the machine's files, in every place where a function can stand
+    // Local file access, in every position where a function can appear.
     "SELECT * FROM read_csv('/etc/passwd')",
     "SELECT * FROM READ_CSV_AUTO('/etc/passwd')",
     'SELECT * FROM "read_text"(\'/etc/passwd\')',
@@ -90,7 +90,7 @@ describe('a statement', () => {
     "SELECT * FROM sqlite_scan('x', 'y')",
     'SELECT * FROM "/etc/passwd" WHERE EXISTS (WITH "/etc/passwd" AS (SELECT 1) SELECT 1)',
     'SELECT * FROM "x.csv" WHERE EXISTS (WITH "x.csv" AS (SELECT 1) SELECT 1)',
-    // the engine itself
+    // Access to the engine's own state.
     'SELECT sql FROM duckdb_views WHERE EXISTS (WITH DuckDB_Views AS (SELECT 1) SELECT 1)',
     'WITH sqlite_master AS (SELECT 1) FROM sqlite_master',
     'SELECT * FROM duckdb_settings()',

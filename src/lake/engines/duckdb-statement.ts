@@ -8,12 +8,12 @@ import { QueryError } from './engine.ts';
 /** A node of DuckDB's syntax tree as `json_serialize_sql` writes it. Integers beyond 2^53 are bigint. */
 export type Node = { [key: string]: unknown };
 
-/** Another state of a table: a snapshot, an instant, a branch or a tag. */
+/** The target of an AT clause: a snapshot, an instant, a branch or a tag. */
 export type TimeTravel = { readonly snapshotId: string } | { readonly time: Date } | { readonly ref: string };
 
 /** One reference to a table in the query's text. */
 export type TableReference = {
-  /** Empty: the query names the table alone. */
+  /** Empty if the table name is unqualified. */
   readonly namespace: string;
   readonly table: string;
   readonly at?: TimeTravel;
@@ -22,8 +22,8 @@ export type TableReference = {
 
 export type Statement = { readonly tree: Node; readonly tables: readonly TableReference[] };
 
-// What a query may use in FROM besides tables. A list of what is allowed, because every new version brings more
-// functions that read files, settings or the engine's own state.
+// Table functions allowed in FROM. This is an allowlist because each DuckDB version adds functions that read
+// files, settings or engine state.
 const tableFunctions = new Set([
   'range',
   'generate_series',
@@ -34,7 +34,7 @@ const tableFunctions = new Set([
   'repeat_row',
 ]);
 
-/** Read files of this machine, where the caller lets them. */
+/** Table functions that read local files. Allowed only with `localFiles`. */
 const fileFunctions = new Set([
   'read_csv',
   'read_csv_auto',
@@ -47,11 +47,11 @@ const fileFunctions = new Set([
   'glob',
 ]);
 
-/** What DuckDB reads as a file where it stands in place of a table: `FROM 'clients.csv'`. */
+/** Whether DuckDB reads this table name as a file, as in `FROM 'clients.csv'`. */
 const isFileName = (name: string): boolean =>
   /\.(csv|tsv|json|jsonl|ndjson|parquet)(\.(gz|zst))?$/i.test(name);
 
-// Scalar functions that tell about the machine or leave traces. None of them can read a file.
+// Scalar functions that expose the host's configuration or have side effects. None of them can read a file.
 const deniedFunctions = new Set([
   'current_setting',
   'getvariable',
@@ -62,9 +62,9 @@ const deniedFunctions = new Set([
 ]);
 
 /**
- * Parses one SELECT (also `WITH`, `VALUES`, `FROM …`, `DESCRIBE`, `SUMMARIZE`) with DuckDB's own parser, which does
- * not run it, and checks that it uses nothing but tables and harmless functions. This is the first
- * of two walls: the engine that then runs it cannot open any file but those of the tables found here.
+ * Parses one SELECT (also `WITH`, `VALUES`, `FROM …`, `DESCRIBE`, `SUMMARIZE`) with DuckDB's parser, without
+ * running it, and checks that it uses only tables and harmless functions. This is the first of two lines of
+ * defence; the second confines the engine to the files of the tables found here.
  * @throws QueryError
  */
 export const parseStatement = async (
@@ -95,7 +95,7 @@ export const parseStatement = async (
     if (node.type === 'BASE_TABLE') mentions.push(toMention(node));
   });
   for (const name of ctes) checkCteName(name);
-  // A name alone that is some CTE's is taken for the CTE.
+  // An unqualified name that matches a CTE refers to the CTE.
   const tables = mentions.filter(
     ({ namespace, table, at }) =>
       namespace !== '' || at !== undefined || !(ctes.has(lower(table)) || (localFiles && isFileName(table))),
@@ -104,7 +104,7 @@ export const parseStatement = async (
 };
 
 /**
- * The text of a changed tree. DuckDB writes it, and it is accepted only when parsing it gives the same tree again.
+ * Serialises a modified tree to SQL with DuckDB, and verifies that the SQL parses back to the same tree.
  * @throws QueryError
  */
 export const toSql = async (connection: DuckDBConnection, tree: Node): Promise<string> => {
@@ -144,7 +144,10 @@ const serialize = async (connection: DuckDBConnection, sql: string): Promise<Nod
   return tree;
 };
 
-/** DuckDB writes a number beyond a double's range as a word that JSON does not have; texts are left as they are. */
+/**
+ * Matches DuckDB's bare `Infinity` token, which is invalid JSON. It also matches string literals, so that
+ * they can be skipped.
+ */
 const bareInfinity = /"(?:[^"\\]|\\.)*"|-?Infinity/g;
 
 const exactNumber = (digits: string): number | bigint => {
@@ -152,7 +155,7 @@ const exactNumber = (digits: string): number | bigint => {
   return /^-?\d+$/.test(digits) && !Number.isSafeInteger(number) ? BigInt(digits) : number;
 };
 
-/** DuckDB counts bytes. */
+/** Formats DuckDB's byte offset as a line and column. */
 const position = (offset: unknown, sql: string): string => {
   if (typeof offset !== 'string' || !/^\d+$/.test(offset)) return '';
   const before = Buffer.from(sql).subarray(0, Number(offset)).toString().split('\n');
@@ -206,8 +209,8 @@ const checkTableFunction = (node: Node, localFiles: boolean): void => {
 };
 
 /**
- * Outside its scope a CTE's name would mean what else DuckDB knows by it: a file, or one of the views that tell about
- * the engine. So a CTE may not be called like one.
+ * Rejects a CTE name that looks like a file or a system view. Outside the CTE's scope, DuckDB would resolve
+ * the name to that file or view.
  */
 const checkCteName = (name: string): void => {
   if (/^[\p{L}\p{N}_ -]+$/u.test(name) && !/^(duckdb|sqlite|pragma|pg)_/.test(name)) return;
@@ -253,6 +256,6 @@ export const visit = (value: unknown, see: (node: Node) => void): void => {
   }
 };
 
-/** The tree without places in the text. */
+/** Serialises the tree without source positions, for comparison. */
 const shape = (tree: Node): string =>
   stringifyJson(tree, (key, value: unknown) => (key === 'query_location' ? undefined : value)) ?? '';

@@ -46,7 +46,10 @@ const names: Partial<Record<DuckDBTypeId, string>> = {
   [DuckDBTypeId.SQLNULL]: 'unknown',
 };
 
-/** The type in the port's spelling; DuckDB's own (`hugeint`, `ubigint`) in lower case where there is no other. */
+/**
+ * Returns the type's name in Trino's spelling, or DuckDB's own in lower case (`hugeint`, `ubigint`) if Trino
+ * has no equivalent.
+ */
 export const typeName = (type: DuckDBType): string => {
   if (type.alias === 'JSON') return 'json';
   if (type instanceof DuckDBDecimalType) return `decimal(${type.width}, ${type.scale})`;
@@ -78,10 +81,16 @@ export const rowsOf = (chunk: DuckDBDataChunk, width: number): SqlValue[][] => {
   return rows;
 };
 
-/** The name of a struct's member. Those of `row(1, 2)` have none, and are named as Trino's are. */
+/**
+ * Returns the name of a struct member. Unnamed members, as in `row(1, 2)`, become `field0`, `field1`, as for
+ * Trino.
+ */
 export const memberName = (name: string, position: number): string => name || `field${position}`;
 
-/** The driver makes an object of a struct by the names in its vector's type, in which unnamed members would collide. */
+/**
+ * Names the unnamed members of struct types in place. The driver builds objects from these names, so empty
+ * ones would collide.
+ */
 const nameMembers = (type: DuckDBType): void => {
   if (type instanceof DuckDBStructType) {
     Object.assign(type, { entryNames: type.entryNames.map(memberName) });

@@ -18,7 +18,10 @@ import { QueryError } from './engine.ts';
 import { type Guard, guardedSql, type TableAccess } from './guard.ts';
 import { resolveTable } from './table-names.ts';
 
-/** What stands in the query's DuckDB for a table, as much of it as the asker may see, or for a view of the lake. */
+/**
+ * A DuckDB view created for one query. It represents either a table, restricted to what the caller may see,
+ * or a lake view.
+ */
 export type SessionView = { readonly namespace: string; readonly name: string } & (
   | { readonly plan: ScanPlan; readonly access: TableAccess | undefined }
   | { readonly sql: string }
@@ -37,17 +40,17 @@ type PlanDeps = {
   readonly lake: Lake;
   readonly connection: DuckDBConnection;
   readonly guard: Guard | undefined;
-  /** Where a mention names no version itself, by the table's full name. */
+  /** Snapshot ids by full table name, for references without their own AT clause. */
   readonly snapshots?: Readonly<Record<string, string>> | undefined;
 };
 
-/** Views that stand on views that stand on views: more is a circle. */
+/** Maximum nesting depth of views. Anything deeper is treated as a cycle. */
 const deepest = 10;
 
 /**
- * One view for each table and version, those that others stand on first. Mentions of the same one share it: its files are
- * those that any of them needs. A table is loaded once, so that all mentions see the same snapshot. A view of the lake
- * shows what the asker may see of the tables below it.
+ * Plans one view per table and version, in dependency order. References to the same version share a view over
+ * the union of their files. Each table is loaded once, so all references see the same snapshot. Lake views
+ * apply the caller's access to the underlying tables.
  */
 export const planViews = async (deps: PlanDeps, statement: Statement): Promise<SessionView[]> => {
   const { lake, connection, guard, snapshots = {} } = deps;
@@ -57,7 +60,7 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
   );
   const loaded = new Map<string, Table>();
   const planned = new Map<string, SessionView>();
-  // A table that is named alone is not in doubt because a view has its name too.
+  // An unqualified name prefers a table over a view of the same name.
   const namesFor = ({ namespace, table }: TableReference): readonly string[] =>
     namespace === '' && tables.some((name) => lower(name).endsWith(`.${lower(table)}`))
       ? tables
@@ -97,7 +100,8 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
         sequence: factsOf(table, versions).sequence,
         find: factsFinder(lake, versions),
       });
-      // What a column is compared with is what is shown of it, and the bounds of files know only what it is.
+      // Conditions on masked columns cannot prune: they compare masked values, whereas file bounds describe
+      // the real ones.
       const conditions = (filters.get(mention.node) ?? []).filter(
         ({ column }) => !access?.masks.keys().some((masked) => lower(masked) === lower(column)),
       );
@@ -130,7 +134,10 @@ const pinned = (snapshotId: string | undefined): ScanOptions =>
 const toScanOptions = (at: TimeTravel): ScanOptions =>
   'time' in at ? { at: at.time } : 'ref' in at ? { ref: at.ref } : { snapshotId: at.snapshotId };
 
-/** What cannot be planned (no such snapshot, a file format that is not read) is said as it is, without a stack. */
+/**
+ * Plans a table reference's files. Failures (unknown snapshot, unsupported file format) become a QueryError,
+ * reported without a stack trace.
+ */
 const planMentioned = async (
   lake: Lake,
   table: Table,
@@ -155,7 +162,7 @@ const viewName = ({ table, at }: TableReference): string => {
   return `${table}@${'time' in at ? at.time.toISOString() : 'ref' in at ? at.ref : at.snapshotId}`;
 };
 
-/** The mention with AT becomes a mention of its view, under the name that the rest of the query knows it by. */
+/** Rewrites a table reference with an AT clause to refer to its view, aliased to the original table name. */
 const redirect = ({ node, table }: TableReference, view: string): void => {
   node.at_clause = null;
   node.table_name = view;

@@ -157,7 +157,7 @@ describe('tables of the lake', () => {
         fc.array(condition, { minLength: 1, maxLength: 3 }),
         shape,
         async (conditions, query) => {
-          // The same condition, which nothing can be read out of: `(c) IS TRUE`.
+          // Wrapping a condition as `(c) IS TRUE` keeps its meaning but prevents pruning.
           const plain = query(conditions.map((each) => `(${each})`).join(' AND '));
           const opaque = query(conditions.map((each) => `((${each}) IS TRUE)`).join(' AND '));
           expect(await rows(plain)).toEqual(await rows(opaque));

@@ -17,19 +17,23 @@ import { runPreparedQuery } from './isolation/run-query.ts';
 export type LakeParts = { readonly lake: Lake; readonly cache: FileCache };
 
 export type DuckDbEngineDeps = {
-  /** Called when a query names the first table: what needs none answers without a catalog. */
+  /** Opens the lake when a query first names a table. Queries without tables need no catalog. */
   readonly open: () => Promise<LakeParts>;
-  /** Of each query. */
+  /** Resource limits per query. */
   readonly limits?: Pick<DuckOptions, 'memoryLimit' | 'threads' | 'temporaryParent' | 'maxTemporarySize'>;
-  /** Queries at once; further ones wait. Memory is at most this many times the limit of one. */
+  /**
+   * Maximum number of concurrent queries; others wait. Total memory is at most this times the per-query
+   * limit.
+   */
   readonly concurrency?: number;
-  /** Each query runs in a process of its own: for those of people who hold no more than a token. */
+  /** Runs each query in a child process. Use it for untrusted queries from API clients. */
   readonly isolated?: boolean;
 };
 
 /**
- * The embedded engine. Every query gets a DuckDB of its own (about 20 ms): it holds only views of the tables that the
- * query names, over the files that can matter to it, may open exactly these files, and its settings are locked.
+ * Opens the embedded engine. Each query gets its own DuckDB instance (about 20 ms) with locked settings. The
+ * instance has views only of the tables that the query names, and can open only their files that remain after
+ * pruning.
  */
 export const openDuckDbEngine = ({
   open,
@@ -94,13 +98,16 @@ export const openDuckDbEngine = ({
 type Running = {
   readonly connection: DuckDBConnection;
   readonly signal: AbortSignal;
-  /** What is let go when the query is over. */
+  /** Resources to release when the query ends. */
   readonly held: DisposableStack;
 };
 
 type Prepared = { sql: string; views: string[]; files: string[] };
 
-/** Parses the query, plans and fetches the files of its tables, and says what makes a view of each. */
+/**
+ * Parses the query, plans and fetches its tables' files, and returns the statements that create a view for
+ * each table.
+ */
 const prepare = async (
   open: DuckDbEngineDeps['open'],
   { connection, signal, held }: Running,
@@ -136,7 +143,8 @@ const copyOut = async (
   parameters: readonly string[],
 ): Promise<{ rows: number; bytes: number }> => {
   try {
-    // A view takes the text whole, whatever comments or semicolon it ends with. It takes no parameters; a table does.
+    // CREATE … AS accepts the query with any trailing comment or semicolon. A view cannot have parameters, so
+    // a parameterised query uses a table.
     const kind = parameters.length === 0 ? 'VIEW' : 'TABLE';
     await connection.run(`CREATE TEMP ${kind} answer AS ${sql}`, [...parameters]);
     const select = await exportProjection(connection, 'answer', format);
@@ -153,13 +161,13 @@ const copyOut = async (
 
 const copyFormats = {
   parquet: 'FORMAT parquet, COMPRESSION zstd',
-  // RFC 4180 wants CRLF, which DuckDB does not write; every reader takes LF.
+  // RFC 4180 requires CRLF, which DuckDB does not write, but all readers accept LF.
   csv: "FORMAT csv, HEADER true, NULLSTR ''",
   ndjson: 'FORMAT json',
 } as const;
 
 const toQueryError = (error: unknown): unknown => {
-  // DuckDB's errors say what kind they are: `Binder Error: …`, `Out of Memory Error: …`.
+  // DuckDB's error messages start with their kind: `Binder Error: …`, `Out of Memory Error: …`.
   const kind =
     error instanceof Error && !(error instanceof QueryError)
       ? /^([\w ]+) Error: /i.exec(error.message)?.[1]
@@ -171,7 +179,7 @@ const toQueryError = (error: unknown): unknown => {
   return error;
 };
 
-/** Waits until the query may run beside the others. It keeps its place until `over`. */
+/** Waits for a concurrency slot, and holds it until `over` resolves. */
 const takeTurn = (turns: BulkheadPolicy, over: Promise<void>, signal: AbortSignal): Promise<void> =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();

@@ -2,7 +2,10 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { Guard } from './guard.ts';
 
-/** A column of an answer. `type` is in Trino's spelling, lower case: `bigint`, `decimal(12, 2)`, `array(varchar)`. */
+/**
+ * A column of a result set. `type` is in Trino's spelling, lower case: `bigint`, `decimal(12, 2)`,
+ * `array(varchar)`.
+ */
 export type Column = { readonly name: string; readonly type: string };
 
 /**
@@ -26,37 +29,42 @@ export type Batch = {
 };
 
 export type QueryOptions = {
-  /** Ends the query in the engine too. */
+  /** Aborting also cancels the query in the engine. */
   readonly signal?: AbortSignal;
-  /** Default: no limit. */
+  /** Query timeout in ms. Default: none. */
   readonly timeoutMs?: number;
   readonly maxRows?: number;
-  /** Texts for the `?` of the query, in their order: values beside the query, never a part of it. */
+  /** Values bound to the query's `?` placeholders, in order. They are never spliced into the query text. */
   readonly parameters?: readonly string[];
   /**
-   * The query may read files of this machine beside the tables: for who holds its terminal, never for who asks over the
-   * network. DuckDB only.
+   * Lets the query read local files as well as tables. Set it only for the CLI user, never for network
+   * callers. DuckDB only.
    */
   readonly localFiles?: boolean;
   /**
-   * What the asker may see of each table. DuckDB only: the others refuse a query with one, because their own access
-   * control must hold there.
+   * Decides what the caller may see of each table. DuckDB only: other engines reject a query with a guard,
+   * because they rely on their own access control.
    */
   readonly guard?: Guard | undefined;
-  /** Snapshots at which tables are read, by full name; others are read as they are now. DuckDB only. */
+  /**
+   * Snapshot ids to read, by full table name. Other tables are read at their current snapshot. DuckDB only.
+   */
   readonly snapshots?: Readonly<Record<string, string>>;
-  /** For an engine that keeps answers as objects. Absent: where its own settings say, and they stay there. */
+  /**
+   * Temporary storage for an engine that writes results as objects. If absent, results go to the engine's
+   * configured location and are not deleted.
+   */
   readonly scratch?: Scratch;
 };
 
 /**
- * A place for one query's own objects: a prefix of the store that ends with `/` and that nothing else uses. The engine
- * removes what it put there when the query is over; who hands the place out removes what a killed process left.
+ * Temporary storage for one query: an exclusive store prefix that ends with `/`. The engine deletes its
+ * objects when the query ends; the prefix's owner cleans up after a killed process.
  */
 export type Scratch = { readonly store: Store; readonly prefix: string };
 
 export type CopyOptions = Omit<QueryOptions, 'maxRows'> & {
-  /** Rows that are to come, where they are known: by them an engine may choose its way. */
+  /** Expected row count, if known. An engine may use it to choose an export method. */
   readonly expectedRows?: number;
 };
 
@@ -64,17 +72,18 @@ export type CopyOptions = Omit<QueryOptions, 'maxRows'> & {
 export type CopyTarget = { readonly file: string; readonly format: 'parquet' | 'csv' | 'ndjson' };
 
 /**
- * SQL over the lake's tables, on one engine. Queries are read-only, in the engine's own dialect; table names are
- * `namespace.table`. On DuckDB the name alone does where one table has it.
+ * Read-only SQL over the lake's tables, in one engine's own dialect. Table names are `namespace.table`;
+ * DuckDB also accepts an unambiguous unqualified name.
  */
 export type LakeEngine = {
   /**
-   * Streams the answer; there is always a first batch, so that the columns are known. Leaving the loop early
-   * ends the query.
-   * @throws QueryError the query is wrong, not allowed, or failed in the engine; QueryTimeoutError; the signal's reason
+   * Streams the result. There is always at least one batch, so the columns are known. Leaving the loop early
+   * cancels the query.
+   * @throws QueryError if the query is invalid, not allowed, or fails in the engine; QueryTimeoutError; the
+   * signal's reason
    */
   readonly query: (sql: string, options?: QueryOptions) => AsyncIterable<Batch>;
-  /** Writes the answer to a file; on failure no file is left. `maxRows` is not for exports. */
+  /** Writes the result to a file, and leaves no file on failure. Exports do not support `maxRows`. */
   readonly copyTo: (
     sql: string,
     target: CopyTarget,
@@ -84,8 +93,8 @@ export type LakeEngine = {
 };
 
 /**
- * The query cannot be answered. `fault` says where to look: at the query (its text is wrong or not allowed), or at
- * the engine (it is not there, or the query needs more than it may have).
+ * A failed query. `fault` names the cause: `query` (invalid or not allowed) or `engine` (unavailable, or a
+ * resource limit was exceeded).
  */
 export class QueryError extends ExpectedError {
   readonly fault: 'query' | 'engine';
@@ -100,7 +109,7 @@ export class QueryError extends ExpectedError {
   }
 }
 
-/** The query was ended after its time. */
+/** The query exceeded its timeout. */
 export class QueryTimeoutError extends ExpectedError {
   constructor(timeoutMs: number) {
     super(
@@ -112,8 +121,8 @@ export class QueryTimeoutError extends ExpectedError {
 }
 
 /**
- * The signal that ends a query: the caller's abort, `closed` (the engine's own), or the end of the query's time, whose
- * reason is a QueryTimeoutError.
+ * Returns a signal that aborts when the caller aborts, the engine closes (`closed`), or the query times out
+ * (with a QueryTimeoutError as the reason).
  */
 export const querySignal = (
   { signal, timeoutMs }: QueryOptions,

@@ -56,7 +56,7 @@ const numbers = Array.from({ length: 100 }, (_, n) => n);
 
 const hostileLiteral = `'${hostileValue.replaceAll("'", "''")}'`;
 
-// Columns and rows as Trino sent them for the same table (engines.peers.test.ts asks a real one).
+// Responses recorded from Trino for the same table. engines.peers.test.ts queries a real server.
 const trinoAnswers: Record<string, TrinoResult> = {
   [suiteQueries.groups]: {
     columns: [
@@ -112,7 +112,7 @@ const trinoAnswers: Record<string, TrinoResult> = {
   [endless]: { columns: [{ name: 'n', type: 'bigint' }], endless: true },
 };
 
-// Athena cannot be had outside AWS: its answers are written after its documentation, not recorded.
+// Athena is not available outside AWS, so these responses follow its documentation and are not recorded.
 const athenaAnswers: Record<string, AthenaResult> = {
   [suiteQueries.groups]: {
     columns: [

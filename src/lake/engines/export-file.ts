@@ -48,7 +48,7 @@ export const copyBatches = async (
   }
 };
 
-/** Bytes of a row as JSON; DuckDB's own bound is half of it. */
+/** Maximum size of a row as JSON, in bytes: twice DuckDB's default. */
 const longestRow = 33_554_432;
 
 const toParquet = async (staged: string, file: string, columns: readonly Column[]): Promise<void> => {
@@ -86,7 +86,10 @@ const scalars: Record<string, string> = {
   'timestamp with time zone': 'TIMESTAMPTZ',
 };
 
-/** What DuckDB reads a staged value as. Nested values and what has no counterpart stay JSON text. */
+/**
+ * Returns the DuckDB type for reading a staged value. Nested values and types without an equivalent stay JSON
+ * text.
+ */
 const duckDbType = (type: string): string => {
   const { name } = parseTrinoType(type);
   if (name === 'decimal') return type.toUpperCase();

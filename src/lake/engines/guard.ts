@@ -3,38 +3,38 @@ import type { TableFacts, TableProperties } from '../iceberg/governance.ts';
 import { type Predicate, predicateSql } from '../iceberg/scan/predicate.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 
-/** What a query reads of a table. Columns: `all` also where it can't be told which. */
+/** Describes a query's read of one table. `columns` is also `all` if the columns cannot be determined. */
 export type TableRead = {
   readonly table: string;
-  /** Of the version that is read, and of the table as it is now. */
+  /** Schema of the version being read. `current` is the table's latest schema. */
   readonly schema: Schema;
   readonly current: Schema;
   readonly properties: TableProperties;
   readonly columns: ReadonlySet<string> | 'all';
-  /** Of the oldest snapshot that the query can reach. */
+  /** Sequence number of the oldest snapshot that the query can reach. */
   readonly sequence?: number | undefined;
   /** Finds the tables that this one is derived from. */
   readonly find: (name: string) => Promise<TableFacts | null>;
 };
 
-/** What somebody may see of a table. */
+/** The rows and columns of a table that a caller may see. */
 export type TableAccess = {
-  /** Only these rows are there. */
+  /** Row filter: only matching rows are visible. */
   readonly rows: Predicate;
-  /** Columns that are not shown as they are, with the SQL (of DuckDB, over the table's columns) that stands in for them. */
+  /** Masked columns, each with the DuckDB expression over the table's columns that replaces its value. */
   readonly masks: ReadonlyMap<string, string>;
 };
 
 /**
- * Says for each table that a query reads what its asker may see of it; asked before anything of the table is read.
- * @throws QueryError where that is nothing
+ * Decides what the caller may see of a table. Called for each table of a query before any data is read.
+ * @throws QueryError if access is denied
  */
 export type Guard = (read: TableRead) => Promise<TableAccess>;
 
 /**
- * The rows of `relation` as somebody may see them. Whatever the query does stands above this: its conditions and
- * functions never meet a row or value that is not shown, not even for a moment, where an error or its absence could tell
- * of it. The LIMIT, which cuts nothing off, is what keeps DuckDB from moving them below.
+ * Returns a SELECT of `relation` with the row filter and masks applied. The user's conditions and functions
+ * must never be evaluated on hidden rows or values, because an error, or its absence, could reveal them. The
+ * no-op LIMIT stops DuckDB from pushing them down.
  */
 export const guardedSql = (relation: string, schema: Schema, { rows, masks }: TableAccess): string => {
   const columns = schema.fields.map(({ name }) => {

@@ -9,8 +9,9 @@ import type { Lake } from '../iceberg/table.ts';
 import type { LakeEngine } from './engine.ts';
 
 /**
- * Opens Trino or Athena by the settings; only that one's client is loaded. No connection is made before the first query.
- * @throws ExpectedError a setting that it needs is not there
+ * Opens Trino or Athena from the settings, loading only that engine's client. It does not connect before the
+ * first query.
+ * @throws ExpectedError if a required setting is missing
  */
 export const openRemoteEngine = async (
   engine: 'trino' | 'athena',
@@ -39,7 +40,7 @@ export const openRemoteEngine = async (
   });
 };
 
-/** Opens the engine that SQL_ENGINE names. Only DuckDB asks for the lake's parts. */
+/** Opens the engine that SQL_ENGINE names. Only DuckDB calls `lake`. */
 export const openEngine = async ({
   lake,
   config,
@@ -47,7 +48,7 @@ export const openEngine = async ({
 }: {
   lake: () => Promise<Lake>;
   config: Config;
-  /** Of DuckDB alone, see `openDuckDbEngine`. */
+  /** Runs each query in a child process. DuckDB only; see `openDuckDbEngine`. */
   isolated?: boolean;
 }): Promise<LakeEngine> => {
   if (config.SQL_ENGINE !== 'duckdb') return openRemoteEngine(config.SQL_ENGINE, config);
@@ -58,7 +59,7 @@ export const openEngine = async ({
     isolated,
     open: openOnce(async () => {
       const opened = await lake();
-      // A cache of this process alone: another one would throw out what it does not know.
+      // Each process needs its own cache folder, because opening a cache deletes the files already in it.
       folder = await mkdtemp(join(temporaryParent, 'sql-cache-'));
       const cache = await openFileCache({ store: opened.store, folder });
       return { lake: opened, cache };

@@ -3,10 +3,10 @@ import { QueryError, type QueryOptions } from './engine.ts';
 const readers = new Set(['SELECT', 'WITH', 'VALUES', 'TABLE', 'SHOW', 'DESCRIBE', 'DESC']);
 
 /**
- * Lets only a query through to an engine that other people run. It looks at the first word, which in Trino's
- * grammar decides what a statement does (EXPLAIN is left out: `EXPLAIN ANALYZE INSERT` writes); what a user may read
- * there is for that engine's own access control. So a query that comes with a guard is refused.
- * @returns the statement without comments around it and without its last semicolon
+ * Rejects anything but a query before it goes to a remote engine. It checks the first keyword, which
+ * determines the statement type in Trino's grammar (EXPLAIN is excluded because `EXPLAIN ANALYZE INSERT`
+ * writes). Remote engines use their own access control, so a query with a guard is rejected too.
+ * @returns the trimmed statement without its final semicolon
  * @throws QueryError
  */
 export const readOnly = (sql: string, { guard }: Pick<QueryOptions, 'guard'> = {}): string => {

@@ -2,9 +2,9 @@ import { lower } from './duckdb-statement.ts';
 import { QueryError } from './engine.ts';
 
 /**
- * The lake's table that a query means, of all names (`namespace.table`). SQL's names compare without case, the
- * catalog's are exact; an exact match goes first. A table named alone is the only one of that name.
- * @throws QueryError where there is none, or where it is not clear which
+ * Resolves a table reference against the catalog's names (`namespace.table`). An exact match takes precedence
+ * over a case-insensitive one. An unqualified name must be unique.
+ * @throws QueryError if no table or more than one matches
  */
 export const resolveTable = (
   names: readonly string[],

@@ -2,19 +2,19 @@ import { offsetMs } from '../../shared/zones.ts';
 import type { SqlValue } from './engine.ts';
 import { isoTimestamp } from './values.ts';
 
-/** A text as a literal of Trino's and Athena's SQL, in which only the quote means something. */
+/** Quotes a string as a Trino or Athena literal, in which only the single quote needs escaping. */
 export const textLiteral = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
-/** A type in Trino's spelling, taken apart: `row(a bigint, b array(varchar))`. */
+/** A parsed Trino type, such as `row(a bigint, b array(varchar))`. */
 export type TrinoType = {
   readonly name: string;
-  /** Of array, map and row. */
+  /** Element types of an array, map or row. */
   readonly children: readonly TrinoType[];
-  /** Of row; null where a field has no name. */
+  /** Field names of a row; null for an unnamed field. */
   readonly fieldNames: readonly (string | null)[];
 };
 
-/** Parses a type's text as Trino and Athena write it. What it does not know it keeps as a name without children. */
+/** Parses a Trino or Athena type name. An unknown type is kept as a name without children. */
 export const parseTrinoType = (text: string): TrinoType => {
   const open = text.indexOf('(');
   const name = (open < 0 ? text : text.slice(0, open)).trim().toLowerCase();
@@ -56,7 +56,10 @@ const splitTopLevel = (text: string): string[] => {
   return [...parts, text.slice(from).trim()];
 };
 
-/** A value of Trino's JSON protocol as the port promises it. Integers come exact (see `parseExact`). */
+/**
+ * Converts a value of Trino's JSON protocol to a `SqlValue`. Integers arrive without loss of precision (see
+ * `parseExact`).
+ */
 export const fromTrino = (value: unknown, type: TrinoType): SqlValue => {
   if (value === null || value === undefined) return null;
   if (Array.isArray(value)) {
@@ -74,7 +77,10 @@ export const fromTrino = (value: unknown, type: TrinoType): SqlValue => {
   return String(value);
 };
 
-/** `2026-01-31 10:00:00.123000 UTC`, `… -03:00`, `… America/Sao_Paulo`; more than six digits are kept as they are. */
+/**
+ * Converts a Trino timestamp (`2026-01-31 10:00:00.123000 UTC`, `… -03:00`, `… America/Sao_Paulo`) to ISO
+ * 8601. Fractions of more than six digits are preserved.
+ */
 export const trinoTimestamp = (text: string, type: string): string => {
   const found = /^([+-]?\d{4,6}-\d\d-\d\d) (\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?(?: (\S+))?$/.exec(text);
   if (!found) return text;
@@ -92,20 +98,22 @@ export const trinoTimestamp = (text: string, type: string): string => {
 const offsetText = (zone: string | undefined): string =>
   zone === undefined || zone === 'UTC' || zone === 'Z' ? 'Z' : /^[+-]/.test(zone) ? zone : ` ${zone}`;
 
-/** How far a zone's wall clock is ahead of UTC at a local time. In the hour that happens twice: the earlier one. */
+/**
+ * Returns a zone's UTC offset in ms at a local time. An ambiguous local time resolves to the earlier instant.
+ */
 const offsetOf = (zone: string, local: number): number => {
   const fixed = /^([+-])(\d\d):?(\d\d)$/.exec(zone);
   if (fixed) return (fixed[1] === '-' ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3])) * 60_000;
   if (zone === 'Z') return 0;
   const offsetAt = (instant: number): number => offsetMs(new Date(instant), zone);
-  // A day before lies certainly before a change of the offset, so the offset of before the change is tried first.
+  // Try the previous day's offset first, since it predates any transition near this time.
   const early = offsetAt(local - 86_400_000);
   return offsetAt(local - early) === early ? early : offsetAt(local - offsetAt(local));
 };
 
 /**
- * JSON with integers beyond 2^53 as their digits. (The reviver sees the source text of a number; the types of the
- * language do not know it yet.)
+ * Parses JSON, returning integers beyond 2^53 as strings. It uses the reviver's source text access, which
+ * TypeScript's types do not declare yet.
  */
 export const parseExact = (json: string): unknown => {
   const revive = (_key: string, value: unknown, context?: { source?: string }): unknown =>

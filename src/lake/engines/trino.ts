@@ -17,10 +17,10 @@ import { readOnly } from './read-only.ts';
 import { fromTrino, parseExact, parseTrinoType, type TrinoType, textLiteral } from './trino-types.ts';
 
 export type TrinoOptions = {
-  /** `https://trino.bank.example:8443` */
+  /** Coordinator URL, such as `https://trino.bank.example:8443`. */
   readonly url: string;
   readonly user: string;
-  /** Basic authentication; Trino takes it over https only. */
+  /** Password for basic authentication. Requires https. */
   readonly password?: string;
   /** The Iceberg catalog that the lake's tables are in, so that `namespace.table` finds them. */
   readonly catalog: string;
@@ -89,7 +89,7 @@ export const openTrinoEngine = (options: TrinoOptions): LakeEngine => {
       throw error;
     } finally {
       clear();
-      // Still running in the cluster: an error, an abort, or a reader that left early.
+      // Cancel the query if it is still running after an error, an abort, or a reader that stopped early.
       if (next) await call('DELETE', next, AbortSignal.timeout(5_000)).catch(() => undefined);
     }
   }
@@ -108,9 +108,9 @@ export const openTrinoEngine = (options: TrinoOptions): LakeEngine => {
 };
 
 /**
- * The protocol has no place for values, so they are literals behind USING, which Trino parses apart from the query
- * (418 and later; a prepared statement in a header, as before, would be bound to the size of headers). In Trino's
- * literals a quote is the only character that means something.
+ * Binds parameters with EXECUTE IMMEDIATE … USING (Trino 418 and later), because the protocol has no field
+ * for values. Trino parses these literals separately from the query. A prepared statement in a header would
+ * be subject to the header size limit.
  */
 const withParameters = (sql: string, parameters: readonly string[]): string =>
   parameters.length === 0
@@ -142,7 +142,10 @@ const failure = (id: string, { errorName, errorType, message }: NonNullable<Answ
     fault: errorType === 'USER_ERROR' ? 'query' : 'engine',
   });
 
-/** The next page must be where the statement was posted: its request carries the password. */
+/**
+ * Returns the next page's URL. It must have the coordinator's origin, because the request carries the
+ * password.
+ */
 const nextOf = ({ nextUri }: Answer, base: URL): URL | undefined => {
   if (nextUri === undefined) return undefined;
   const next = new URL(nextUri);
@@ -155,8 +158,9 @@ const nextOf = ({ nextUri }: Answer, base: URL): URL | undefined => {
 type Call = { dispatcher: Agent; headers: Record<string, string>; signal: AbortSignal };
 
 /**
- * The protocol's rule: 502, 503 and 504 are to be asked again after 50–100 ms, 429 after its Retry-After. A page whose
- * answer was lost may be asked for again; a statement whose answer was lost may be running, so it is not posted twice.
+ * Sends one request, with the protocol's retry rules: 502, 503 and 504 after 50–100 ms, and 429 after its
+ * Retry-After. A page is retried after a network error, but a POST is not, because the statement may already
+ * be running.
  */
 const callTrino = async (
   { dispatcher, headers, signal }: Call,
@@ -175,7 +179,8 @@ const callTrino = async (
         method,
         headers,
         dispatcher,
-        // A statement is not broken off half way: it would run on, and without its id nobody could end it.
+        // A POST is never aborted: the statement would keep running, and could not be cancelled without its
+        // id.
         ...(method === 'POST' ? {} : { signal }),
         body,
       });
@@ -211,7 +216,7 @@ const readAnswer = (text: string, { origin }: URL): Answer => {
   try {
     return answerSchema.parse(parseExact(text));
   } catch {
-    // Nothing of the answer is quoted: it may be rows.
+    // Do not quote the response, which may contain row data.
     throw new QueryError(
       `the response from ${origin} is not in Trino's protocol: is TRINO_URL the coordinator's address?`,
       { fault: 'engine' },

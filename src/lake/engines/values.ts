@@ -4,7 +4,7 @@ export const exactInteger = (value: bigint): number | string => {
   return Number.isSafeInteger(number) ? number : String(value);
 };
 
-/** JSON has no NaN and no infinities. */
+/** Returns NaN and the infinities as strings, because JSON cannot represent them. */
 export const exactDouble = (value: number): number | string =>
   Number.isFinite(value) ? value : String(value);
 
@@ -12,7 +12,7 @@ export const exactDouble = (value: number): number | string =>
 export const isoTimestamp = (micros: bigint, zone: string): string => {
   const rest = ((micros % 1_000_000n) + 1_000_000n) % 1_000_000n;
   const seconds = (micros - rest) / 1_000_000n;
-  // 19 characters from the front of a four-digit year; others (`+012026-…`, `-000044-…`) have seven in its place.
+  // Strip `.000Z` from the end, because the year's length varies (`+012026-…`, `-000044-…`).
   const iso = new Date(Number(seconds) * 1_000).toISOString();
   return `${iso.slice(0, iso.length - 5)}${fraction(Number(rest))}${zone}`;
 };

@@ -4,17 +4,20 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 /** `kconnect.events` is namespace `kconnect`, table `events`; the namespace may itself have dots. */
 export type TableName = { readonly namespace: string; readonly name: string };
 
-/** Where a table's current metadata lies, and what a compare-and-set compares. */
+/** A table's current metadata location and version, which a compare-and-set checks. */
 export type CatalogEntry = {
   readonly metadataLocation: string;
   /** The catalog's own version of the entry (Glue: VersionId). Absent where the location itself is compared. */
   readonly version?: string;
-  /** The location that a mirror published last (`mirror.ts`). Another one stands here: others committed since. */
+  /**
+   * The location that a mirror last published (`mirror.ts`). If it differs from `metadataLocation`, another
+   * engine has committed since.
+   */
   readonly published?: string;
 };
 
 export type Swap = {
-  /** What must be there now; null: nothing (create). */
+  /** The expected current entry; null to create the table. */
   readonly from: CatalogEntry | null;
   /** Location of the new metadata file; null: drop the entry. */
   readonly to: string | null;
@@ -24,17 +27,18 @@ export type Swap = {
 export type LakeView = { readonly name: string; readonly about: string; readonly sql: string };
 
 /**
- * A catalog holds one pointer per table. `swap` is the commit point of every change in the lake: it either
- * moves the pointer from exactly `from` to `to`, or answers `conflict` and changes nothing. An error that it
- * throws means *unknown*: the change may have happened, and the caller must look (see `commit.ts`).
+ * A catalog holds one metadata pointer per table. `swap` is the commit point of every change in the lake: it
+ * either moves the pointer from exactly `from` to `to`, or returns `conflict` and changes nothing. If it
+ * throws, the outcome is unknown and the caller must check (see `commit.ts`).
  *
- * `tx` makes `load` and `swap` part of the caller's Postgres transaction; a catalog that is not in Postgres refuses it.
+ * `tx` makes `load` and `swap` part of the caller's Postgres transaction; a catalog outside Postgres rejects
+ * it.
  */
 export type Catalog = {
-  /** True: `tx` is refused, so that nothing else can be committed together with a table. */
+  /** True if the catalog rejects `tx`, so that nothing else can be committed atomically with a table. */
   readonly alone?: true;
   readonly list: (namespace?: string) => Promise<TableName[]>;
-  /** Absent: the catalog keeps none. */
+  /** Lists the lake's views. Absent if the catalog does not store views. */
   readonly views?: () => Promise<LakeView[]>;
   readonly load: (table: TableName, tx?: Tx) => Promise<CatalogEntry | null>;
   readonly swap: (table: TableName, swap: Swap, tx?: Tx) => Promise<'done' | 'conflict'>;

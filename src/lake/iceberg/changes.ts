@@ -10,7 +10,7 @@ import { buildOnBranch, tableAt } from './refs.ts';
 import { type FileToAdd, type Operation, stageFiles, TableConflictError, withSnapshot } from './snapshots.ts';
 import type { CommitOptions, Committed, Lake, Replacement, Table } from './table.ts';
 
-/** The machinery behind the changes of `tables.ts`: stage once, decide what leaves at every attempt, commit. */
+/** Builds a `Table` from a name and its loaded catalog entry and metadata. */
 
 export const toTable = (name: TableName, { entry, metadata }: CurrentTable): Table => ({
   name,
@@ -21,13 +21,17 @@ export const toTable = (name: TableName, { entry, metadata }: CurrentTable): Tab
 export type Change = {
   readonly operation: Operation;
   readonly add: readonly FileToAdd[];
-  /** What leaves the table, decided anew for every attempt. @throws TableConflictError */
+  /**
+   * Returns the paths of the files to remove. Called again for every commit attempt.
+   * @throws TableConflictError
+   */
   readonly remove: (metadata: TableMetadata) => Promise<ReadonlySet<string>>;
 };
 
 /**
- * Commits a change under its id, once: a snapshot of the current line that has the id is the answer already.
- * @throws ExpectedError there is no such table; what `change.remove` throws
+ * Commits a change idempotently: if an ancestor of the current snapshot already has the commit id, that
+ * snapshot is returned.
+ * @throws ExpectedError if the table does not exist; any error of `change.remove`
  */
 export const commitChange = async (
   lake: Lake,
@@ -62,13 +66,16 @@ export const commitChange = async (
   return {
     snapshotId: snapshot?.['snapshot-id'] ?? staged.snapshotId,
     commitId,
-    // Another process may have committed the same id between our look and our swap.
+    // Another process may have committed the same id between our check and our swap.
     already: snapshot !== undefined && snapshot['snapshot-id'] !== staged.snapshotId,
     table: after,
   };
 };
 
-/** The snapshot of a commit, if the state that is current (of the table, or a branch) contains it (one that was rolled back may be done again). */
+/**
+ * Finds the snapshot with this commit id in the current ancestry of the table or branch. A rolled-back commit
+ * is not found, so it can be applied again.
+ */
 export const committedAs = (metadata: TableMetadata, commitId: string): Snapshot | undefined =>
   ancestry(metadata, metadata['current-snapshot-id']).find(
     (snapshot) => snapshot.summary['lastro.commit-id'] === commitId,
@@ -85,7 +92,8 @@ export const rewriteFiles = async (
   options: CommitOptions,
 ): Promise<Committed> => {
   const sequence = currentSnapshot(basis.metadata)?.['sequence-number'] ?? 0;
-  // The rows are as old as the basis: a delete that another engine commits meanwhile must still apply to them.
+  // The new files keep the basis's sequence number, so that deletes committed meanwhile by another engine
+  // still apply to them.
   const aged = add.map((file) =>
     file.content === 'data' ? { ...file, dataSequenceNumber: sequence } : file,
   );

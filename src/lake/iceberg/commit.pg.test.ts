@@ -117,7 +117,8 @@ describe('commits', () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const table = await loadTable(desk.lake, name);
     const add = await writeDataFiles(desk, table, '(SELECT range AS id FROM range(10))');
-    // The steps are the puts (manifest, manifest list, metadata); a store that fails at the n-th one is a death there.
+    // A commit makes three puts (manifest, manifest list, metadata). Failing the n-th put simulates a crash
+    // at that step.
     for (let step = 1; step <= 3; step++) {
       let puts = 0;
       const { store } = desk.lake;

@@ -24,7 +24,10 @@ export const loadCurrent = async (
   return entry ? { entry, metadata: await readMetadata(deps.store, entry.metadataLocation) } : null;
 };
 
-/** @throws ExpectedError there is no such table */
+/**
+ * Loads a table's catalog entry and metadata.
+ * @throws ExpectedError if the table does not exist
+ */
 export const requireCurrent = async (deps: CommitDeps, name: TableName, tx?: Tx): Promise<CurrentTable> => {
   const current = await loadCurrent(deps, name, tx);
   if (!current) throw new ExpectedError(`table ${formatTableName(name)} not found in the catalog`, 1);
@@ -32,17 +35,17 @@ export const requireCurrent = async (deps: CommitDeps, name: TableName, tx?: Tx)
 };
 
 /**
- * Commits one change of a table. `build` is given the current metadata and gives the next, or null when there is
- * nothing (left) to do; it prepares files and has no other effect, so that it may run again.
+ * Commits one change to a table, with optimistic retries. `build` maps the current metadata to the next, or
+ * to null if there is nothing to do. It may run several times, so its only side effect may be writing files.
  *
- * The commit point is the catalog's compare-and-set from the old metadata location to the new one. Every attempt
- * has a location of its own, and a swap that lands late finds its `from` gone. So after *any* answer but "done"
- * (also "conflict": a client library may have repeated a request whose first answer was lost) the table is loaded
- * again, and the attempt counts as committed exactly when its location is the current one or in the history.
- * Files of an attempt are never deleted here: those of one that lost are left to `removeOrphans`.
+ * The commit point is the catalog's compare-and-set of the metadata location. Each attempt has a unique
+ * location, and a late swap fails because its `from` is outdated. After any outcome but "done" (even
+ * "conflict", since a client library may have retried a request whose response was lost), the table is
+ * reloaded. The attempt counts as committed exactly if its location is current or in the metadata log. Files
+ * of failed attempts are left to `removeOrphans`.
  *
- * With `tx` the swap is part of the caller's transaction. An error then has aborted it: it goes to the caller,
- * who runs the transaction again, under the same commit id.
+ * With `tx`, the swap is part of the caller's transaction. An error aborts that transaction and is rethrown;
+ * the caller retries with the same commit id.
  */
 export const commitTable = async (
   deps: CommitDeps,
@@ -75,7 +78,10 @@ export const commitTable = async (
   });
 };
 
-/** Whether the attempt that wrote `location` became part of the table, asked until the catalog answers. */
+/**
+ * Returns the current table if the attempt that wrote `location` was committed, otherwise null. Retries while
+ * the catalog is unavailable.
+ */
 const findLanded = async (
   deps: CommitDeps,
   name: TableName,
@@ -112,7 +118,7 @@ const writeNext = async (
   ];
   const version = Number(/\/v?(\d+)[^/]*$/.exec(entry.metadataLocation)?.[1] ?? 0) + 1;
   const unread = countUnread(log, least, now);
-  // A commit that is rolled back leaves their names in the history, no more.
+  // If this commit is rolled back, the only effect is that the metadata log still names the retired files.
   for (const old of log.slice(0, unread))
     await retireMetadata(deps, old['metadata-file'], metadata).catch(() => {});
   return writeMetadata(deps.store, version, {

@@ -51,6 +51,6 @@ export const indexDeletes = <Delete extends Sequenced>(
     [...(byTarget.get(normalLocation(data.path)) ?? []), ...shared].filter((del) => applies(del, data));
 };
 
-/** The rows that these files hold together. */
+/** Returns the total row count of these files. */
 export const rowsIn = (files: readonly DataFile[]): number =>
   files.reduce((sum, file) => sum + file.records, 0);

@@ -18,7 +18,10 @@ export type Readers = z.output<typeof readersSchema>;
 
 export type TableProperties = Readonly<Record<string, string>>;
 
-/** What an access decision needs of a table. `sequence`: of the oldest snapshot that can be read; default: any. */
+/**
+ * The table information that an access decision needs. `sequence` is the sequence number of the oldest
+ * readable snapshot; if absent, any snapshot may be read.
+ */
 export type TableFacts = {
   readonly schema: Schema;
   readonly properties: TableProperties;
@@ -33,8 +36,9 @@ export const formatReaders = (readers: Readers | undefined): string =>
   typeof readers === 'object' ? `areas:${readers.areas.join(',')}` : (readers ?? 'undeclared');
 
 /**
- * The readers that a table's definition declared. `undeclared`: it declared none. `legacy`: the table was created by
- * release 0.2 or earlier, or by another engine. A value that cannot be parsed closes the table.
+ * Returns the readers that a table's definition declared: `undeclared` if it declared none, and `legacy` if
+ * the table was created by release 0.2 or earlier or by another engine. An unparseable value restricts the
+ * table to administrators.
  */
 export const declaredReaders = (properties: TableProperties): Readers | 'undeclared' | 'legacy' => {
   const value = properties[readersProperty];
@@ -45,7 +49,7 @@ export const declaredReaders = (properties: TableProperties): Readers | 'undecla
 };
 
 const personalColumnSchema = z.strictObject({
-  /** What readers without a grant see. */
+  /** How the column is shown to readers without a grant. */
   shown: z.enum(['masked', 'hidden', 'clear']).default('masked'),
   /**
    * The column has the CPF of the person that the row is about, and `lastro erase` may delete the row, or set its
@@ -70,16 +74,22 @@ export const personalSchema = z.record(
 export type Personal = Readonly<z.input<typeof personalSchema>>;
 export type PersonalColumn = z.output<typeof personalColumnSchema>;
 
-/** JSON of `Personal`. */
+/** Table property that holds the `Personal` declaration as JSON. */
 export const personalProperty = 'lastro.personal';
 
-/** With a table's name appended, the property by which a table of many writers says that it has raw rows of that one. */
+/**
+ * Property prefix, followed by a table's name. A table shared by many writers uses it to declare that it
+ * holds raw rows of the named table.
+ */
 export const rawRowsProperty = 'lastro.raw-rows-of.';
 
-/** When `lastro erase` last changed the table. */
+/** Table property with the time at which `lastro erase` last changed the table. */
 export const erasedProperty = 'lastro.erased';
 
-/** Declarations in their long form. @throws ZodError */
+/**
+ * Parses personal-column declarations and expands their shorthand form.
+ * @throws ZodError
+ */
 export const parsePersonal = (personal: unknown): [column: string, PersonalColumn][] =>
   Object.entries(personalSchema.parse(personal)).map(([name, column]) => [
     name,

@@ -9,9 +9,9 @@ import {
 import { parseMetadata, type Snapshot, type TableMetadata } from './metadata.ts';
 
 /**
- * The key of a location in the store. Engines write one place in several ways: `file:/x` and `file:///x`,
- * `s3a://` and `s3://`. What was written under a former address of the store is found under its present one.
- * @returns null for a place outside the store
+ * Returns the store key of a location. Accepts the different spellings that engines use (`file:/x` and
+ * `file:///x`, `s3a://` and `s3://`), and the store's former addresses.
+ * @returns null for a location outside the store
  */
 export const keyOf = (store: Store, location: string): string | null => {
   const normal = normalLocation(location);
@@ -39,8 +39,8 @@ export const readLocation = async (store: Store, location: string, options?: Get
   (await store.get(requireKey(store, location), options)).bytes();
 
 /**
- * Writes a new file of a table; names carry a random part and are never reused. The refusal of a taken key is
- * the net under that: a live file cannot be overwritten.
+ * Writes a new table file. Names have a random part and are never reused; as a safeguard, the put fails if
+ * the key exists, so a live file cannot be overwritten.
  */
 export const writeLocation = async (store: Store, location: string, body: PutBody): Promise<number> => {
   try {
@@ -53,7 +53,10 @@ export const writeLocation = async (store: Store, location: string, body: PutBod
   }
 };
 
-/** Metadata files never change under a name: those read or written last are kept, parsing them costs most of a commit. */
+/**
+ * Cache of recently read or written metadata files. They are immutable, and parsing them is most of a
+ * commit's cost.
+ */
 const recentMetadata = new WeakMap<Store, Map<string, TableMetadata>>();
 const maxRecent = 16;
 
@@ -79,7 +82,10 @@ export const readMetadata = async (store: Store, location: string): Promise<Tabl
 export const readManifestList = async (store: Store, snapshot: Snapshot): Promise<ManifestFile[]> =>
   decodeManifestList(await readLocation(store, snapshot['manifest-list']), snapshot['manifest-list']);
 
-/** @throws Error when the file is not as long as the manifest list says: cut at a block's end it would still read as whole */
+/**
+ * Reads a manifest and checks its length, because a file truncated at a block boundary would still parse.
+ * @throws Error if the length differs from the one in the manifest list
+ */
 export const readManifest = async (
   store: Store,
   metadata: TableMetadata,

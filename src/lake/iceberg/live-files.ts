@@ -9,7 +9,7 @@ import type { Snapshot, TableMetadata } from './metadata.ts';
 /** How many manifests are read concurrently: enough to hide S3's latency, few enough to bound memory. */
 export const manifestConcurrency = 8;
 
-/** Some 7 KB each for a table of sixteen columns (measured): under 40 MB. */
+/** Caches 5,000 manifest entries: under 40 MB, at a measured 7 KB each for a table of sixteen columns. */
 const readManifest = manifestCache(5_000);
 
 export const liveFile = (entry: ManifestEntry): LiveFile => ({

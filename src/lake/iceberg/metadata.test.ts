@@ -8,7 +8,10 @@ const base = newTableMetadata(
   new Date('2026-11-22T00:00:00Z'),
 );
 
-/** As Java writes it: ids of 63 bits, statistics, properties of its own, and a summary that has a key like an id's. */
+/**
+ * Metadata as Java writes it: 63-bit ids, statistics, extra properties, and a summary key named like an id
+ * field.
+ */
 const foreign = `{"format-version":2,"table-uuid":"u","location":"s3://b/t","last-sequence-number":2,"last-updated-ms":1763769600000,
 "last-column-id":1,"current-schema-id":0,"schemas":[{"type":"struct","schema-id":0,"fields":[{"id":1,"name":"id","required":false,"type":"long"}]}],
 "default-spec-id":0,"partition-specs":[{"spec-id":0,"fields":[]}],"last-partition-id":999,"default-sort-order-id":0,"sort-orders":[{"order-id":0,"fields":[]}],

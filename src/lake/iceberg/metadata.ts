@@ -109,17 +109,20 @@ type Json = Record<string, unknown>;
 
 const idKeys = ['snapshot-id', 'parent-snapshot-id', 'current-snapshot-id'];
 
-/** The places of the spec that hold snapshot ids; a summary or a property of the same name is left alone. */
+/**
+ * Returns the metadata objects that hold snapshot ids. Summaries and properties are excluded, even if they
+ * have a key of the same name.
+ */
 const idHolders = (metadata: Json): Json[] => {
   const items = (key: string): Json[] => Object.values((metadata[key] ?? {}) as Record<string, Json>);
   return [metadata, ...items('snapshots'), ...items('snapshot-log'), ...items('refs')];
 };
 
 /**
- * Reads a metadata file. Java's snapshot ids have 63 bits and would be rounded by JSON.parse to those of other
- * snapshots: they become text, and every other number that a double cannot hold is carried along as it was written.
- * What this code does not know (statistics, other engines' additions) is kept.
- * @throws Error naming the file and what it lacks
+ * Parses a metadata file. JSON.parse would round Java's 63-bit snapshot ids, so they become strings, and
+ * other unsafe integers are preserved losslessly. Unknown fields (statistics, other engines' additions) are
+ * kept.
+ * @throws Error naming the file and the invalid field
  */
 export const parseMetadata = (text: string, location: string): TableMetadata => {
   let json: Json;
@@ -158,7 +161,7 @@ export const parseMetadata = (text: string, location: string): TableMetadata => 
   return metadata;
 };
 
-/** The metadata as the text of its file. */
+/** Serialises metadata to the JSON of its file. */
 export const formatMetadata = (metadata: TableMetadata): string =>
   stringify({
     ...withNumbers(metadata),
@@ -167,7 +170,7 @@ export const formatMetadata = (metadata: TableMetadata): string =>
     refs: Object.fromEntries(Object.entries(metadata.refs).map(([name, ref]) => [name, withNumbers(ref)])),
   }) ?? '';
 
-/** Snapshot ids are numbers in the file; where there is none, the key is absent. */
+/** Converts snapshot ids back to JSON numbers, and omits the null ones. */
 const withNumbers = (holder: object): Json =>
   Object.fromEntries(
     Object.entries(holder).flatMap(([key, value]) => {
@@ -176,7 +179,7 @@ const withNumbers = (holder: object): Json =>
     }),
   );
 
-/** A random id of 52 bits: safe in JavaScript's numbers, where other tools print or compute with it. */
+/** Returns a random 52-bit snapshot id, so that tools using JavaScript numbers do not round it. */
 export const newSnapshotId = (): string => String((randomBytes(8).readBigUInt64BE() >> 12n) + 1n);
 
 export const currentSchema = (metadata: TableMetadata): Schema =>
@@ -230,7 +233,7 @@ export const snapshotAt = (metadata: TableMetadata, at: Date): Snapshot => {
   return snapshotById(metadata, entry['snapshot-id']);
 };
 
-/** A snapshot and those before it, newest first, as far as they are kept. */
+/** Returns a snapshot and its unexpired ancestors, newest first. */
 export const ancestry = (metadata: TableMetadata, id: string | null | undefined): Snapshot[] => {
   const byId = new Map(metadata.snapshots.map((snapshot) => [snapshot['snapshot-id'], snapshot]));
   const line: Snapshot[] = [];
@@ -239,7 +242,10 @@ export const ancestry = (metadata: TableMetadata, id: string | null | undefined)
   return line;
 };
 
-/** Lists the snapshots that a rollback left behind. Once expired, they could not be told from expired ancestors. */
+/**
+ * Table property that lists the snapshots abandoned by rollbacks. Once expired, they would be
+ * indistinguishable from expired ancestors.
+ */
 export const rolledBackProperty = 'lastro.rolled-back-snapshots';
 
 /** The ids of the snapshots that a rollback left behind, expired or not. */

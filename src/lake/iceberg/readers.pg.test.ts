@@ -8,12 +8,13 @@ import { openFileCache } from '../file-cache.ts';
 import { compactTable, deleteRows } from '../maintenance/compact.ts';
 import { changeSchema, createTable, loadTable, tableFiles } from './tables.ts';
 
-// Two readers that share nothing with this code: icebird (metadata, manifests, data files) and hyparquet (data files).
+// Cross-checks with two independent readers: icebird (metadata, manifests, data files) and hyparquet (data
+// files).
 
 let desk: LakeFixture;
 beforeAll(async () => {
   desk = await openLakeFixture();
-  // icebird reads by fetch, which knows no file://.
+  // icebird reads with fetch, which does not support file:// URLs.
   vi.stubGlobal('fetch', async (input: string | URL | Request, init?: RequestInit): Promise<Response> => {
     const url = input instanceof Request ? input.url : String(input);
     const bytes = await readFile(decodeURIComponent(url.replace(/^file:\/\//, '')));
@@ -32,7 +33,10 @@ afterAll(async () => {
 
 type Row = Record<string, unknown>;
 
-/** One form for the values of three readers: numbers and dates as text, nulls left out. */
+/**
+ * Normalises a row so that the three readers can be compared: numbers and dates become strings, and nulls are
+ * dropped.
+ */
 const plain = (row: Row): Row =>
   Object.fromEntries(
     Object.entries(row)
@@ -67,7 +71,7 @@ const byHyparquet = async (name: string): Promise<Row[]> => {
   return sorted(rows);
 };
 
-/** Our own rows, with instants and decimals in the form of the others. */
+/** Reads the rows with Lastro, formatting timestamps and decimals as the other readers do. */
 const byLastro = async (name: string): Promise<Row[]> => {
   const { metadata } = await loadTable(desk.lake, name);
   const schema = metadata.schemas.find((each) => each['schema-id'] === metadata['current-schema-id']);

@@ -6,9 +6,9 @@ import type { Table } from './table.ts';
 export const mainBranch = 'main';
 
 /**
- * The metadata as a branch or tag has it: its snapshot is the current one, with the schema that it was written by. What
- * reads or changes the current state of a table so does it for any branch.
- * @throws Error when there is no such branch or tag
+ * Returns the metadata as seen from a branch or tag: its snapshot and that snapshot's schema are current.
+ * Code that reads or changes a table's current state therefore works on any branch.
+ * @throws Error if there is no such branch or tag
  */
 export const metadataAt = (metadata: TableMetadata, name: string): TableMetadata => {
   if (name === mainBranch) return metadata;
@@ -27,13 +27,16 @@ export const metadataAt = (metadata: TableMetadata, name: string): TableMetadata
   };
 };
 
-/** The table as a branch or tag has it. @throws Error when there is none of this name */
+/**
+ * Returns the table as seen from a branch or tag.
+ * @throws Error if there is no such branch or tag
+ */
 export const tableAt = (table: Table, name: string | undefined): Table =>
   name === undefined ? table : { ...table, metadata: metadataAt(table.metadata, name) };
 
 /**
- * `next`, built on a branch's view of `base`, as a change of that branch alone: the table's own current snapshot, schema
- * and history stay what they are.
+ * Applies `next`, which was built on a branch's view of `base`, to that branch only. The table's own current
+ * snapshot, schema and history are unchanged.
  */
 export const withBranchHead = (
   base: TableMetadata,
@@ -67,7 +70,10 @@ export const buildOnBranch = async (
   return next && withBranchHead(metadata, next, branch);
 };
 
-/** Branches and tags, without main, that are older than their `max-ref-age-ms`, by their snapshots as the spec has it. */
+/**
+ * Returns the branches and tags, except main, that have exceeded their `max-ref-age-ms`. As the spec
+ * requires, a ref's age is that of its snapshot.
+ */
 export const expiredRefs = (metadata: TableMetadata, now: Date): string[] =>
   Object.entries(metadata.refs).flatMap(([name, ref]) => {
     const most = ref['max-ref-age-ms'];
@@ -77,8 +83,8 @@ export const expiredRefs = (metadata: TableMetadata, now: Date): string[] =>
   });
 
 /**
- * The metadata without these branches and tags, the snapshots that only they reach, and the schemas that only those
- * have. Snapshots that were the table's own once stay: they expire by their age.
+ * Removes these branches and tags from the metadata, with the snapshots and schemas that only they use.
+ * Snapshots that were once on main stay until they expire by age.
  */
 export const withoutRefs = (metadata: TableMetadata, names: readonly string[]): TableMetadata => {
   const refs = Object.fromEntries(Object.entries(metadata.refs).filter(([name]) => !names.includes(name)));

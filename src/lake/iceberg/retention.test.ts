@@ -29,7 +29,7 @@ it('a table keeps its newest snapshots once it has more than 500, and those with
     7,
     ...Array.from({ length: 250 }, (_, at) => 252 + at),
   ]);
-  // Time travel answers from where the history has no hole.
+  // The snapshot log is cut at the last gap, so that time travel stays correct.
   expect(kept['snapshot-log'][0]?.['snapshot-id']).toBe('252');
 });
 

@@ -10,9 +10,9 @@ import { ancestry, formatMetadata, type TableMetadata } from './metadata.ts';
 export type RecoveryWindow = { readonly db: Db; readonly windowMs: number };
 
 export type ExpireOptions = {
-  /** Snapshots older than this may go. */
+  /** Snapshots older than this may be expired. */
   readonly olderThan: Date;
-  /** Newest snapshots of the main line that stay, however old. Default 1. */
+  /** Number of newest snapshots on main to keep regardless of age. Default: 1. */
   readonly keepLast?: number;
   /** Counts a snapshot's age from when it was replaced, so that each change since `olderThan` can be undone. */
   readonly sinceReplaced?: boolean;
@@ -20,12 +20,15 @@ export type ExpireOptions = {
   readonly ignoreMainRetention?: boolean;
 };
 
-/** Snapshots that a commit leaves in a table: with more of them each commit writes more than it changes. */
+/**
+ * Maximum number of snapshots that a commit keeps. Every commit rewrites the whole list, so a longer one
+ * would dominate its cost.
+ */
 const maxSnapshots = 500;
 
 /**
- * The metadata without its oldest snapshots, once there are more than 500: the newest 250 stay, and what branches and
- * tags name. Their files are left to `removeOrphans`: this commit may yet be rolled back.
+ * Drops the oldest snapshots once there are more than 500, keeping the newest 250 and those that branches and
+ * tags refer to. Their files are left to `removeOrphans`, because this commit may still be rolled back.
  */
 export const withoutOldest = (metadata: TableMetadata, now: Date): TableMetadata => {
   if (metadata.snapshots.length <= maxSnapshots) return metadata;
@@ -43,7 +46,7 @@ export const withSnapshots = (metadata: TableMetadata, kept: ReadonlySet<string>
     'snapshot-log': keptLog(metadata, kept),
   });
 
-/** Written by other engines, for example by Trino's `ANALYZE`. */
+/** Metadata keys for statistics files, which other engines write, for example Trino's `ANALYZE`. */
 const statisticsKeys = ['statistics', 'partition-statistics'] as const;
 
 type WithStatistics = TableMetadata & {
@@ -88,19 +91,25 @@ export const retireMetadata = async (
   await store.put(key, formatMetadata({ ...withSnapshots(old, kept), 'metadata-log': [] }));
 };
 
-/** A history with a hole would answer time travel wrongly: what lies before the last snapshot that is gone is cut off. */
+/**
+ * Returns the snapshot log after the last removed snapshot, because a log with a gap would give wrong
+ * time-travel results.
+ */
 const keptLog = (metadata: TableMetadata, kept: ReadonlySet<string>): TableMetadata['snapshot-log'] => {
   const log = metadata['snapshot-log'];
   return log.slice(log.findLastIndex((entry) => !kept.has(entry['snapshot-id'])) + 1);
 };
 
 /**
- * A reader, or Glue, may have been led to a metadata file a moment before others took its place. Those of the last minutes stay
- * for them, up to twenty-five: each is as large as the table has versions.
+ * Grace period for superseded metadata files, which a reader or Glue may still point to. At most 25 are kept,
+ * because each lists all the table's snapshots.
  */
 const readable = { ms: 300_000, files: 25 };
 
-/** How many of the earlier metadata files, oldest first, are read by nobody any more. `least`: so many stay in any case. */
+/**
+ * Returns how many of the oldest files in the metadata log are past their grace period. At least `minKept`
+ * files are always kept.
+ */
 export const countUnread = (log: TableMetadata['metadata-log'], least: number, now: Date): number => {
   const since = now.getTime() - readable.ms;
   // Each was current until the next one was written.
@@ -134,7 +143,8 @@ export const retainedSnapshots = (
       if (at < least || dated['timestamp-ms'] >= limit) kept.add(snapshot['snapshot-id']);
     });
   }
-  // Off every line (rolled back), but young: someone may still be reading it.
+  // Keep recent snapshots even if no ref reaches them (after a rollback), because a reader may still be using
+  // them.
   for (const snapshot of metadata.snapshots) {
     if (snapshot['timestamp-ms'] >= olderThan.getTime()) kept.add(snapshot['snapshot-id']);
   }

@@ -17,7 +17,10 @@ import {
 import { currentSnapshot, newSnapshotId, type Snapshot, type TableMetadata } from './metadata.ts';
 
 export type FileToAdd = DataFile & {
-  /** Explicit for rows that are older than the commit (compaction, undo), so that later deletes apply to them. */
+  /**
+   * Set for rows that are older than the commit (compaction, revert), so that later deletes still apply to
+   * them.
+   */
   readonly dataSequenceNumber?: number;
 };
 
@@ -25,7 +28,7 @@ export type FileToAdd = DataFile & {
 export type StagedFiles = {
   readonly snapshotId: string;
   readonly files: readonly FileToAdd[];
-  /** `sequenceNumber` is set by the attempt that commits. */
+  /** The staged manifests. Each commit attempt fills in their `sequenceNumber`. */
   readonly manifests: readonly ManifestFile[];
 };
 
@@ -48,7 +51,7 @@ const rowsOf = (entries: readonly NewEntry[], status: NewEntry['status']): numbe
 const countOf = (entries: readonly NewEntry[], status: NewEntry['status']): number =>
   entries.reduce((sum, entry) => (entry.status === status ? sum + 1 : sum), 0);
 
-/** Writes one manifest and says what a manifest list says of it. */
+/** Writes one manifest and returns its entry for the manifest list. */
 const writeManifest = async (
   store: Store,
   table: ManifestTable,
@@ -69,7 +72,7 @@ const writeManifest = async (
     specId,
     content,
     sequenceNumber,
-    // With an inherited number in it, the least is at most the manifest's own, which `commitAs` puts in.
+    // Entries with inherited sequence numbers are accounted for later, by `commitAs`.
     minSequenceNumber: explicit.length === 0 ? sequenceNumber : Math.min(...explicit),
     addedSnapshotId: snapshotId,
     addedFiles: countOf(entries, 'added'),
@@ -85,8 +88,9 @@ const writeManifest = async (
 const unassigned = -1;
 
 /**
- * Writes the manifests of new files, one per partition spec and kind of file. Nothing refers to them until a commit does.
- * @throws Error for a file that is there twice, lies outside the lake, or does not fit its partition spec
+ * Writes the manifests of new files, one per partition spec and content type. They are unreferenced until a
+ * commit.
+ * @throws Error for a file that is listed twice, is outside the lake, or does not fit its partition spec
  */
 export const stageFiles = async (
   store: Store,
@@ -130,7 +134,7 @@ const commitAs = (manifest: ManifestFile, sequenceNumber: number): ManifestFile 
       : Math.min(manifest.minSequenceNumber, sequenceNumber),
 });
 
-/** Thrown when a change no longer fits the table: what it was based on was changed by someone else's commit. */
+/** Thrown if a concurrent commit changed the state that a change was based on. */
 export class TableConflictError extends ExpectedError {
   constructor(message: string) {
     super(`${message}. Reload the table and retry the change`, 1);
@@ -229,12 +233,12 @@ const withoutFiles = async (
 
 const withoutBounds = ({ lowerBounds: _lower, upperBounds: _upper, ...file }: DataFile): DataFile => file;
 
-/** As Java's `commit.manifest.target-size-bytes`. */
+/** Target size of a merged manifest, as Java's `commit.manifest.target-size-bytes`. */
 const mergedBytes = 8 * 1024 * 1024;
 
 /**
- * Joins small manifests once a hundred have gathered, so that a table with a commit every few minutes does not
- * read thousands of them for one query. Deleted entries are of this very commit and stay in their own manifests.
+ * Merges small manifests once there are 100 (by default), so that queries on a frequently committed table do
+ * not read thousands of them. Manifests with deleted entries, and those of this commit, are not merged.
  */
 const mergeSmall = async (
   store: Store,
@@ -307,7 +311,7 @@ const countSummary = (
   count('added-delete-files', addedDeletes);
   count('removed-delete-files', removedDeletes);
   const total = (key: string, change: number): void => {
-    // A parent of another engine may keep no totals: then they are not known here either.
+    // If another engine wrote the parent snapshot without totals, omit them here too.
     const old = parent ? parent.summary[key] : '0';
     if (old !== undefined) summary[key] = String(Number(old) + change);
   };

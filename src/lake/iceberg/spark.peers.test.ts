@@ -75,7 +75,7 @@ describe('Spark with Java’s JdbcCatalog', () => {
       `INSERT INTO lastro.${table} VALUES (1000, TIMESTAMP '2026-12-01 00:00:00', 'nova', 1.25, array('z'))`,
     );
     expect(await ours()).toEqual(await theirs());
-    // Java's snapshot ids have 63 bits; the first that JSON.parse would round shows that ours does not.
+    // Java's snapshot ids have 63 bits. Check that our parser does not round them, as JSON.parse would.
     const { metadata } = await loadTable(desk.lake, table);
     const [last] = await spark.sql(
       `SELECT CAST(snapshot_id AS STRING) AS id FROM lastro.${table}.snapshots ORDER BY committed_at DESC LIMIT 1`,

@@ -10,18 +10,27 @@ import type { Transform } from './partitions/transforms.ts';
 import type { RecoveryWindow } from './retention.ts';
 import type { Column } from './schema/schema.ts';
 
-/** The lake: where files lie and where tables are registered. Made once at the entry and passed on. */
+/**
+ * The lake: the object store for its files and the catalog of its tables. Created once at the entry point and
+ * passed down.
+ */
 export type Lake = {
   readonly store: Store;
   readonly catalog: Catalog;
   /** Location under which new tables are put: `<store url>/warehouse`. */
   readonly warehouse: string;
   readonly clock: () => Date;
-  /** Of DuckDB in jobs that write to the lake. Default: those of `openDuckDb`. */
+  /** DuckDB resource limits for jobs that write to the lake. Default: those of `openDuckDb`. */
   readonly limits?: Omit<DuckOptions, 'temporaryParent'>;
-  /** Writes the files of SQL models, silver merges and compaction. Default: DuckDB in this process does. */
+  /**
+   * The remote engine that writes the files of SQL models, silver merges and compaction. If absent,
+   * in-process DuckDB writes them.
+   */
   readonly cluster?: Cluster | undefined;
-  /** Absent: files are deleted as soon as no table refers to them. */
+  /**
+   * The window during which unreferenced files are retained for restores. If absent, they are deleted at
+   * once.
+   */
   readonly recovery?: RecoveryWindow;
 };
 
@@ -32,15 +41,21 @@ export type Table = {
   readonly metadataLocation: string;
 };
 
-/** `{ column: 'at', transform: 'day' }`, `{ column: 'id', transform: 'bucket[16]' }`, `{ column: 'area', transform: 'identity' }`. */
+/**
+ * A partition field, such as `{ column: 'at', transform: 'day' }` or `{ column: 'id', transform: 'bucket[16]'
+ * }`.
+ */
 export type PartitionBy = {
   readonly column: string;
   readonly transform: Transform;
-  /** Default: the column, with `_day`, `_bucket`… behind it where the transform is not identity. */
+  /**
+   * Name of the partition field. Default: the column's name, with a suffix such as `_day` or `_bucket` unless
+   * the transform is identity.
+   */
   readonly name?: string;
 };
 
-/** Ascending, nulls first. */
+/** A sort column, in ascending order with nulls first. */
 export type SortBy = { readonly column: string };
 
 export type TableDefinition = {
@@ -53,23 +68,26 @@ export type TableDefinition = {
    * Lastro's own tables, whose names are fixed.
    */
   readonly owner?: string;
-  /** Default: administrators, unless a policy names the table. */
+  /** Who may read the table over the API. Default: administrators, unless a policy names the table. */
   readonly readers?: Readers | undefined;
 };
 
 export type CommitOptions = {
   /**
-   * The caller's own id of this change: a second commit with the same id changes nothing and answers with the
-   * first, as long as its snapshot is kept (see `expireSnapshots`). Default: a new one.
+   * Idempotency key: a second commit with the same id changes nothing and returns the first, as long as that
+   * snapshot has not expired (see `expireSnapshots`). Default: a new id.
    */
   readonly commitId?: string;
   /** Joins the caller's transaction: the commit exists when, and only when, the transaction commits. */
   readonly tx?: Tx;
-  /** Commits to this branch (maintenance/branches.ts) in place of the table itself; a `basis` is then `tableAt` of it. */
+  /**
+   * Commits to this branch (maintenance/branches.ts) instead of main. Any `basis` must then come from
+   * `tableAt` for that branch.
+   */
   readonly branch?: string;
   /**
-   * The entries of removed files lose their bounds, which hold values of the rows that leave: for an erasure. The change
-   * can still be undone while its files are there, but they are then read by every query.
+   * Drops the column bounds from the entries of removed files, for an erasure, because bounds contain row
+   * values. The change can still be reverted while the files exist, but they can no longer be pruned.
    */
   readonly forgetBounds?: boolean;
   /** Further keys of the snapshot summary, for example `lastro.run`. */
@@ -79,7 +97,10 @@ export type CommitOptions = {
 export type Committed = {
   readonly snapshotId: string;
   readonly commitId: string;
-  /** true: a snapshot with this commit id was there already (an earlier answer was lost); nothing was changed. */
+  /**
+   * True if a snapshot with this commit id already existed, for example after a lost response. Nothing was
+   * changed.
+   */
   readonly already: boolean;
   readonly table: Table;
 };

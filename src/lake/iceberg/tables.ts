@@ -43,7 +43,10 @@ export const openLake = ({
   clock?: () => Date;
 }): Lake => ({ store, catalog, clock, warehouse: `${store.url}/warehouse` });
 
-/** To be asked before work that commits with `tx`, so that it is refused before it begins. @throws ExpectedError */
+/**
+ * Fails early if the catalog cannot join a transaction. Call it before work that will commit with `tx`.
+ * @throws ExpectedError
+ */
 export const requireTransactions = ({ catalog }: Lake, work: string): void => {
   if (!catalog.alone) return;
   throw new ExpectedError(
@@ -56,14 +59,17 @@ export const requireTransactions = ({ catalog }: Lake, work: string): void => {
 export const listTables = async (lake: Lake, namespace?: string): Promise<TableName[]> =>
   (await lake.catalog.list(namespace)).filter(isLakeTable);
 
-/** null when there is no such table. `tx` sees the transaction's own commits. */
+/** Loads a table, or returns null if it does not exist. With `tx`, it sees that transaction's own commits. */
 export const findTable = async (lake: Lake, name: string, tx?: Tx): Promise<Table | null> => {
   const parsed = parseTableName(name);
   const current = await loadCurrent(lake, parsed, tx);
   return current ? toTable(parsed, current) : null;
 };
 
-/** @throws ExpectedError there is no such table */
+/**
+ * Loads a table.
+ * @throws ExpectedError if it does not exist
+ */
 export const loadTable = async (lake: Lake, name: string, tx?: Tx): Promise<Table> => {
   const parsed = parseTableName(name);
   return toTable(parsed, await requireCurrent(lake, parsed, tx));
@@ -77,8 +83,8 @@ export class TableExistsError extends ExpectedError {
 }
 
 /**
- * Makes an empty table in a folder of its own: the folder's name has a random part, so that a table which is
- * dropped and made again never shares files with the old one.
+ * Creates an empty table in its own folder. The folder name has a random part, so a re-created table never
+ * shares files with a dropped one.
  * @throws TableExistsError
  */
 export const createTable = async (
@@ -93,7 +99,7 @@ export const createTable = async (
   const metadata = newTableMetadata(definition, `${lake.warehouse}/${folder}`, lake.clock());
   const metadataLocation = await writeMetadata(lake.store, 0, metadata);
   if ((await lake.catalog.swap(parsed, { from: null, to: metadataLocation }, options.tx)) === 'conflict') {
-    // A repeated request finds its own entry: then the table is ours.
+    // A retried request conflicts with its own entry, which counts as success.
     const now = await lake.catalog.load(parsed, options.tx);
     if (now?.metadataLocation !== metadataLocation) throw new TableExistsError(parsed);
   }
@@ -101,9 +107,9 @@ export const createTable = async (
 };
 
 /**
- * Removes the table's entry. Its files stay for time to think (and for whoever registers the last metadata file
- * again); `purgeDroppedTable` in maintenance/expire.ts removes them.
- * @throws ExpectedError there is no such table
+ * Removes the table from the catalog. Its files stay, so it can be re-registered from its last metadata file,
+ * until `purgeDroppedTable` (maintenance/expire.ts) removes them.
+ * @throws ExpectedError if the table does not exist
  */
 export const dropTable = async (lake: Lake, name: string, options: { tx?: Tx } = {}): Promise<Table> => {
   const parsed = parseTableName(name);
@@ -115,7 +121,7 @@ export const dropTable = async (lake: Lake, name: string, options: { tx?: Tx } =
   throw new Error(`${name} is being written to; stop its writers and drop it again`);
 };
 
-/** Adds files. Always possible, whatever others commit meanwhile. */
+/** Appends files. An append never conflicts with concurrent commits. */
 export const append = (
   lake: Lake,
   name: string,
@@ -125,8 +131,8 @@ export const append = (
   commitChange(lake, name, { operation: 'append', add: change.add, remove: removeNothing }, options);
 
 /**
- * Compaction: the same rows in other files.
- * @throws TableConflictError when a removed file is no longer live or had rows deleted since `basis`
+ * Commits a compaction, which replaces files with others that hold the same rows.
+ * @throws TableConflictError if a removed file is no longer live or had rows deleted since `basis`
  */
 export const replaceFiles = async (
   lake: Lake,
@@ -164,8 +170,8 @@ export const overwriteFiles = (
   rewriteFiles(lake, name, change.add.length === 0 ? 'delete' : 'overwrite', change, options);
 
 /**
- * Replaces all files of the partitions named, given as raw values in the order of the default spec. With `basis`
- * it refuses when these partitions changed since: for new content that was computed from the old.
+ * Replaces all files of the given partitions (raw values in the default spec's order). Pass `basis` if the
+ * new rows were computed from the old: the commit then fails if these partitions have changed since.
  * @throws TableConflictError
  */
 export const overwritePartition = async (
@@ -216,9 +222,10 @@ export const overwritePartition = async (
 };
 
 /**
- * Undoes one commit, wherever it lies in the history: the files it added leave, those it removed come back.
- * Later commits stay. Undoing twice changes nothing.
- * @throws TableConflictError when its files were rewritten or lost rows since, or the files it removed may be gone (expired)
+ * Reverts one commit anywhere in the history: removes the files that it added and restores those that it
+ * removed. Later commits are kept. Idempotent.
+ * @throws TableConflictError if its files have since been rewritten or had rows deleted, or the files to
+ * restore may have expired
  */
 export const revertCommit = async (
   lake: Lake,
@@ -249,7 +256,7 @@ export const revertCommit = async (
     }));
   const parent = snapshot['parent-snapshot-id'];
   const remove = async (current: TableMetadata): Promise<ReadonlySet<string>> => {
-    // Only a kept snapshot keeps its files: without the parent, those that would come back may be deleted already.
+    // If the parent snapshot has expired, the files to restore may already be deleted.
     if (back.length > 0 && !current.snapshots.some((kept) => kept['snapshot-id'] === parent)) {
       throw new TableConflictError(`the state of ${name} before commit ${commitId} has expired`);
     }
@@ -317,8 +324,9 @@ export const setProperties = (
   });
 
 /**
- * Makes an earlier snapshot of the current line the current one again; later ones stay for time travel until they expire.
- * @throws ExpectedError for a snapshot that is not an ancestor of the current one
+ * Makes an ancestor snapshot current again. Later snapshots remain available for time travel until they
+ * expire.
+ * @throws ExpectedError if the snapshot is not an ancestor of the current one
  */
 export const rollbackTo = (
   lake: Lake,

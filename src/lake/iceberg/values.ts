@@ -60,7 +60,7 @@ export const unscaledOf = (text: string, scale: number): bigint | null => {
 
 const uuidPattern = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
 
-/** Reads the text that DuckDB prints for a value of `type` (without special numbers and eras: those give null). */
+/** Parses DuckDB's text form of a value of `type`. Returns null for NaN, infinities and BC dates. */
 export const parseValue = (type: Type, text: string): Value | null => {
   const decimal = decimalOf(type);
   if (decimal) return unscaledOf(text, decimal.scale);
@@ -103,9 +103,9 @@ const parseBlob = (text: string): Uint8Array | null => {
 };
 
 /**
- * A literal of a predicate as a value of the column's type. A timestamp without time zone takes no offset and one
- * with time zone needs one: guessing would move rows by hours.
- * @throws Error naming what the type takes
+ * Converts a predicate's literal to a value of the column's type. A `timestamp` must have no offset and a
+ * `timestamptz` must have one, because a guess could be hours off.
+ * @throws Error naming the expected type
  */
 export const literalValue = (type: Type, literal: Literal): Value => {
   const value = convertLiteral(type, literal);

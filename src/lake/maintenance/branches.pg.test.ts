@@ -79,7 +79,7 @@ describe('a branch', () => {
     const first = await desk.write(name, "(SELECT 10::BIGINT AS id, 'B' AS area)", options);
     const again = await desk.write(name, "(SELECT 10::BIGINT AS id, 'B' AS area)", options);
     expect([first.already, again.already]).toEqual([false, true]);
-    // The id is free on the table: the branch is no part of its history.
+    // Main can reuse the commit id, because the branch is not part of its history.
     expect(
       (await desk.write(name, "(SELECT 11::BIGINT AS id, 'B' AS area)", { commitId: 'c1' })).already,
     ).toBe(false);
@@ -100,7 +100,7 @@ describe('a branch', () => {
       { nota: 7 },
     ]);
     expect(Object.keys((await desk.rows(name))[0] ?? {})).toEqual(['id', 'area']);
-    // The table gets a column of the same name meanwhile: another one, with an id of its own.
+    // Meanwhile main gains a different column with the same name and its own field id.
     const { metadata } = await changeSchema(desk.lake, name, [{ add: { name: 'nota', type: 'string' } }]);
     await desk.write(name, "(SELECT 20::BIGINT AS id, 'C' AS area, 'x' AS nota)");
     expect(await desk.rows(name, { ref: 'ensaio' }, 'SELECT nota FROM t WHERE id = 10')).toEqual([
@@ -220,7 +220,7 @@ describe('the upkeep of branches', () => {
 
     await createBranch(desk.lake, name, 'ensaio', { maxAgeMs: 3_600_000 });
     await desk.write(name, "(SELECT 10::BIGINT AS id, 'B' AS area)", { branch: 'ensaio' });
-    // Expiry that has no snapshot of the table to forget takes it as well.
+    // Snapshot expiry drops the branch too, even if no snapshot of main is old enough.
     await expireSnapshots(later(5), name, { olderThan: new Date(0) });
     const { metadata } = await loadTable(desk.lake, name);
     expect(Object.keys(metadata.refs)).toEqual(['main', 'fica']);

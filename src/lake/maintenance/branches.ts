@@ -17,16 +17,16 @@ const isTaken = (table: string, branch: string): ExpectedError =>
 export type NewBranch = {
   readonly tx?: Tx;
   /**
-   * The branch may be removed once it is so old (Iceberg's `max-ref-age-ms`): by `dropExpiredBranches`, by the expiry of
-   * snapshots here and in other engines. Default: it stays until it is dropped.
+   * Age after which the branch may be removed (Iceberg's `max-ref-age-ms`), by `dropExpiredBranches` or by
+   * snapshot expiry in any engine. Default: it stays until dropped.
    */
   readonly maxAgeMs?: number;
-  /** Columns of the branch alone: the table's own stay as they are. */
+  /** Schema changes that apply only to the branch. */
   readonly schema?: readonly SchemaChange[];
 };
 
 const requireBranchName = (branch: string): void => {
-  // A text of digits is a snapshot's id wherever a version is named.
+  // A name cannot start with a digit, because an all-digit version is read as a snapshot id.
   if (!/^[A-Za-z_][A-Za-z0-9_.-]{0,254}$/.test(branch) || branch === mainBranch) {
     throw new Error(
       `expected a branch name other than ${mainBranch} that starts with a letter or _ and contains only letters, digits, _, - and ., found ${JSON.stringify(branch)}`,
@@ -35,10 +35,11 @@ const requireBranchName = (branch: string): void => {
 };
 
 /**
- * Makes a branch of the table as it is now. It begins with a snapshot of its own, of the same files: so its age is the
- * branch's, by which `maxAgeMs` is measured (a branch at an old snapshot would be too old at once), it may have columns
- * of its own, and an empty table can have branches.
- * @returns the table as the branch has it: the basis of commits with `branch` @throws ExpectedError the name is taken
+ * Creates a branch from the table's current state. The branch starts with a new snapshot of the same files,
+ * so that `maxAgeMs` counts from now, the branch can have its own columns, and an empty table can be
+ * branched.
+ * @returns the table as seen from the branch, to use as the basis of commits with `branch`
+ * @throws ExpectedError if the name is taken
  */
 export const createBranch = async (
   lake: Lake,
@@ -76,8 +77,8 @@ export const createBranch = async (
 };
 
 /**
- * Gives a snapshot a name, so that it and its files stay until the tag is `maxAgeMs` old, or for good. The same tag of the
- * same snapshot changes nothing. @throws ExpectedError the name is another snapshot's; Error there is no such snapshot
+ * Tags a snapshot, which keeps it and its files until it is `maxAgeMs` old, or indefinitely. Idempotent.
+ * @throws ExpectedError if the name is taken by another ref; Error if the snapshot does not exist
  */
 export const createTag = async (
   lake: Lake,
@@ -99,8 +100,8 @@ export const createTag = async (
 };
 
 /**
- * Removes a branch with the snapshots that nothing else reaches, and the files of these. Killed half-way it leaves
- * files without a table, for `removeOrphans`. A branch that is not there is no error.
+ * Drops a branch, with the snapshots and files that only it uses. A crash midway leaves orphan files for
+ * `removeOrphans`. A missing branch is not an error.
  */
 export const dropBranch = (lake: Lake, name: string, branch: string): Promise<Expired> => {
   requireBranchName(branch);
@@ -109,7 +110,7 @@ export const dropBranch = (lake: Lake, name: string, branch: string): Promise<Ex
   );
 };
 
-/** Drops the branches that are older than they were made to become: what killed processes left. */
+/** Drops branches and tags that have exceeded their maximum age, such as those left by killed processes. */
 export const dropExpiredBranches = (lake: Lake, name: string): Promise<Expired> =>
   removeSnapshots(lake, name, (metadata) => {
     const expired = expiredRefs(metadata, lake.clock());

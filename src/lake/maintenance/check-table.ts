@@ -12,7 +12,10 @@ export type TableCheck = { readonly table: string; readonly rows: number; readon
 /** `footers`: also read each Parquet file's footer and compare its row count with the manifest's. */
 export type CheckOptions = { readonly footers?: boolean | undefined };
 
-/** Checks that the manifests of a table's current snapshot can be read, and that all its files exist in their size. */
+/**
+ * Checks that the manifests of a table's current snapshot can be read, and that all its files exist with the
+ * recorded size.
+ */
 export const checkTable = async (
   lake: Lake,
   table: Table,

@@ -28,12 +28,12 @@ export type Deleted = { readonly rows: number; readonly files: number; readonly 
 const tries = 3;
 
 /**
- * Deletes the rows that satisfy the predicate, by writing the files that hold some anew without them. Files
- * appended by others meanwhile are not looked at (snapshot isolation); when others rewrote the same files it
- * begins again, at most three times.
- * A file is also rewritten if it holds such a row that a delete file already hides.
- * The rows stay in older snapshots until these expire: for an erasure, expire them afterwards.
- * @throws TableConflictError after the third time
+ * Deletes the rows that match the predicate by rewriting the files that contain them. Files appended
+ * concurrently are not examined (snapshot isolation). If another writer rewrites the same files, it starts
+ * over, for up to three attempts.
+ * A file is also rewritten if its only matching rows are already hidden by a delete file.
+ * The rows remain in older snapshots, so an erasure must expire those afterwards.
+ * @throws TableConflictError after the third attempt
  */
 export const deleteRows = (
   deps: RewriteDeps,
@@ -54,7 +54,7 @@ export const deleteRows = (
       if (stored.hit === 0) continue;
       const { total, hit } =
         file.deletes.length > 0 ? await countMatches(deps, plan, file, condition) : stored;
-      // Null is not true: a row for which the condition is unknown stays.
+      // As in SQL's DELETE, a row for which the condition is null is kept.
       const keep = (relation: string): Promise<DataFile[]> =>
         writeDataFiles(deps, basis, `(SELECT * FROM ${relation} WHERE (${condition}) IS NOT TRUE)`);
       if (hit < total) add.push(...(await withRows(deps, plan, [file], keep)));
@@ -80,16 +80,16 @@ const countMatches = (
     return { total: Number(counted?.['total']), hit: Number(counted?.['hit']) };
   });
 
-/** Files of a partition that are at most this share of the target are joined. */
+/** Files up to this fraction of the target size count as small and are compacted. */
 const smallShare = 0.75;
 
 export type CompactOptions = WriteOptions &
   CommitOptions & {
-    /** Whether the small files of a partition are worth joining. Default: where there are two. */
+    /** Whether a partition's small files are worth compacting. Default: if there are at least two. */
     readonly worth?: (files: readonly DataFile[]) => boolean;
     /** A large file is rewritten if more than this share of its rows is deleted. Default 0: any deleted row. */
     readonly maxDeletedShare?: number;
-    /** Called before the commit with the files that leave and those in their place: what it throws keeps the table as it was. */
+    /** Called before the commit with the removed and added files. If it throws, nothing is committed. */
     readonly check?: (remove: readonly DataFile[], add: readonly DataFile[]) => Promise<void>;
     readonly signal?: AbortSignal | undefined;
     /** Called after each partition, for a progress line. */
@@ -106,9 +106,9 @@ export type Compacted = {
 };
 
 /**
- * Joins the small files of each partition into files of about the target size, sorted by the table's order; files
- * with row deletes are rewritten without the deleted rows, and their delete files are removed. One commit for all.
- * @throws TableConflictError when others rewrote the same files three times
+ * Merges each partition's small files into sorted files of about the target size, in a single commit. Files
+ * with row deletes are rewritten without the deleted rows, and their delete files are removed.
+ * @throws TableConflictError if concurrent writers rewrote the same files in all three attempts
  */
 export const compactTable = (
   deps: RewriteDeps | FencedDeps,
@@ -120,7 +120,7 @@ export const compactTable = (
     const plan = await planFiles(deps.lake, basis);
     const groups = compactionGroups(plan, options);
     const { cluster } = deps.lake;
-    // The cluster decides on the layout of its files itself.
+    // The cluster controls its own file layout, so explicit file or row group sizes require DuckDB.
     const isRemote =
       cluster &&
       options.targetFileBytes === undefined &&
@@ -237,7 +237,10 @@ const rewriteOnCluster = async (deps: RewriteDeps, work: Work, plan: ScanPlan): 
   return written;
 };
 
-/** Independent of row order. Computed here, because an engine that misreads a value would misread it in a checksum too. */
+/**
+ * Computes an order-independent checksum of the rows. It runs in DuckDB, because a remote engine that
+ * misreads a value would misread it in a checksum too.
+ */
 const checksumOf = async (deps: RewriteDeps, plan: ScanPlan): Promise<{ rows: bigint; sum: bigint }> => {
   const columns = plan.schema.fields.map(({ name }) => quoteName(name)).join(', ');
   const total = { rows: 0n, sum: 0n };
@@ -265,7 +268,7 @@ const withRows = async <T>(
   return await work(scanSql(part, held.localPath));
 };
 
-/** Does work again, at most three times in all, where others replaced the same files meanwhile. */
+/** Runs `work`, retrying on `TableConflictError`, for at most three attempts in total. */
 export const retryConflicts = async <T>(work: () => Promise<T>): Promise<T> => {
   for (let turn = 1; ; turn++) {
     try {

@@ -113,12 +113,15 @@ const reachable = async (
 
 export type OrphanOptions = {
   /**
-   * Files younger than this stay: they may belong to a commit that is being prepared. Must be longer than the
-   * longest job between writing its first file and its commit. Default three days, at least one hour.
+   * Minimum age of an orphan, in ms; newer files may belong to a commit in progress. It must exceed the
+   * longest time between a job's first file and its commit. Default: three days; minimum: one hour.
    */
   readonly guardMs?: number;
   readonly dryRun?: boolean;
-  /** Looks only here, where a table with many data files lists much less. Default: the table's whole folder. */
+  /**
+   * Scans only the metadata folder, which is much cheaper for a table with many data files. Default: the
+   * whole table folder.
+   */
   readonly folder?: 'metadata';
 };
 

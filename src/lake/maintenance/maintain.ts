@@ -13,13 +13,19 @@ const hour = 3_600_000;
 /** Iceberg's own default for `history.expire.max-snapshot-age-ms`. */
 const maxSnapshotAgeMs = 5 * 24 * hour;
 
-/** Longer than any commit takes from its first metadata file to its end. */
+/**
+ * Minimum age of an orphan metadata file. It is longer than any commit takes after writing its first metadata
+ * file.
+ */
 const metadataGuardMs = 6 * hour;
 
-/** As many small files of a partition are worth writing them again. */
+/** Minimum number of small files in a partition to trigger compaction. */
 const worthJoining = 8;
 
-/** Rewriting a large file for fewer deleted rows would make every night cost the whole table. */
+/**
+ * A large file is rewritten only if more than this fraction of its rows is deleted. Otherwise every night
+ * would rewrite the whole table.
+ */
 const maxDeletedShare = 0.05;
 
 /**
@@ -29,8 +35,8 @@ const maxDeletedShare = 0.05;
 export const autoCompactionProperty = 'lastro.join-small-files';
 
 /**
- * `metadata`: old snapshots and the files that only they use. `files`: also data files that no snapshot has, and small
- * files, which are joined where the table allows it.
+ * `metadata` expires old snapshots and the files that only they use. `files` also removes orphan data files,
+ * and compacts small files if the table allows it.
  */
 export type MaintenanceScope = 'metadata' | 'files';
 
@@ -42,7 +48,10 @@ export type Maintained = {
   readonly error?: string;
 };
 
-/** Keeps one table fit: safe beside readers and writers, and when it is killed or run twice. */
+/**
+ * Runs compaction, snapshot expiry and orphan removal on one table. It is safe alongside readers and writers,
+ * and if killed or run twice.
+ */
 export const maintainTable = async (
   lake: Lake,
   name: string,
@@ -78,7 +87,7 @@ export const maintainTable = async (
   };
 };
 
-/** Every table of the lake, or the ones named. One that fails keeps no other from its turn. */
+/** Maintains the named tables, or all of them. A failure on one table does not stop the others. */
 export const maintainTables = async (
   lake: Lake,
   {

@@ -54,7 +54,7 @@ it('tables are read and written where the store was moved to, and named by it wh
       const plan = await planFiles(lake, await loadTable(lake, 'desk.moved'));
       expect(plan.files.every(({ file }) => file.path.startsWith(`${lake.store.url}/`))).toBe(true);
     });
-    // A copy beside the original: both are read, each by who names it.
+    // Copy the store: the original and the copy must each be readable under its own address.
     await cp(join(folder, 'second'), join(folder, 'third'), { recursive: true });
     expect(await at('third', ids)).toEqual([1, 2]);
     expect(await at('second', ids)).toEqual([1, 2]);

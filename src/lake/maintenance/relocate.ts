@@ -12,9 +12,11 @@ import type { Lake } from '../iceberg/table.ts';
 export type Relocated = { readonly from: string; readonly to: string; readonly files: number };
 
 /**
- * Names a table's files by the store's present address, for engines that know nothing of former ones. No data file is
- * written; the history ends here, since its snapshots name the old address. null: the table is there already.
- * @throws ExpectedError for a table with row deletes, branches or tags, whose files name others by their address
+ * Rewrites a table's file paths to the store's current address, for engines that do not know its former ones.
+ * No data file is written. The snapshot history is discarded, because it refers to the old address. Returns
+ * null if the table is already there.
+ * @throws ExpectedError for a table with delete files, branches or tags, which refer to files by their old
+ * address
  */
 export const relocateTable = async (lake: Lake, name: string): Promise<Relocated | null> => {
   const present = (location: string): string => {

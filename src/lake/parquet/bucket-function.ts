@@ -12,8 +12,9 @@ import type { Type } from '../iceberg/schema/schema.ts';
 import { parseValue } from '../iceberg/values.ts';
 
 /**
- * Adds `lastro_bucket(type, text, n)` to a connection: Iceberg's bucket transform, which DuckDB has not. The value
- * comes as DuckDB's own text of it, so that one function serves every type; distinct values only are worth sending.
+ * Registers `lastro_bucket(type, text, n)`, Iceberg's bucket transform, which DuckDB lacks. The value is
+ * passed in DuckDB's text form, so that one function serves all types. For speed, prefer calling it on
+ * distinct values.
  */
 export const registerBucket = (connection: DuckDBConnection): void => {
   connection.registerScalarFunction(

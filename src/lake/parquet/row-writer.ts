@@ -12,7 +12,10 @@ import type { Value } from '../iceberg/values.ts';
 import { footerStats } from './statistics.ts';
 import { newDataFile } from './writer.ts';
 
-/** As `Value` has them: `int` and `date` as number, `long` and timestamps (microseconds) as bigint. */
+/**
+ * A cell value, represented as in `Value`: `int` and `date` as number, `long` and timestamps (microseconds)
+ * as bigint.
+ */
 export type RowValue = Value | null;
 
 const timestamp = (isAdjustedToUTC: boolean): Partial<SchemaElement> => ({
@@ -20,7 +23,7 @@ const timestamp = (isAdjustedToUTC: boolean): Partial<SchemaElement> => ({
   logical_type: { type: 'TIMESTAMP', isAdjustedToUTC, unit: 'MICROS' },
 });
 
-/** The Parquet type of the kinds of columns that rows are written of. */
+/** The Parquet type of each Iceberg type that `writeRows` supports. */
 const kinds: Record<string, Partial<SchemaElement>> = {
   int: { type: 'INT32' },
   date: { type: 'INT32', converted_type: 'DATE', logical_type: { type: 'DATE' } },
@@ -43,10 +46,10 @@ const zstd = (bytes: Uint8Array): Uint8Array =>
   zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: 1 } });
 
 /**
- * Writes rows of one partition, each with a value for every column of the table in its order, as one data file. For few
- * rows: DuckDB would be given each value one by one, copy it several times and write it to a local file that is copied
- * again. Nothing is visible before a commit.
- * @throws Error for a column of a type that is not in `kinds`, or a required one without a value
+ * Writes one partition's rows as a single data file. Each row has a value for every column, in table order.
+ * For small batches this is cheaper than DuckDB, which would take each value separately, copy it several
+ * times and go through a local file. Nothing is visible before a commit.
+ * @throws Error for a column type that is not in `kinds`, or a missing required value
  */
 export const writeRows = async (
   store: Store,

@@ -7,13 +7,16 @@ import type { Field } from '../iceberg/schema/schema.ts';
 export type StagedRows = {
   readonly table: string;
   readonly rows: number;
-  /** An estimate of their size in memory. */
+  /** Estimated in-memory size of the rows, in bytes. */
   readonly bytes: number;
   /** SQL for one row's share of `bytes`. */
   readonly width: string;
 };
 
-/** DuckDB keeps 16 bytes for each value of variable length, beside the value itself. */
+/**
+ * Returns SQL that estimates a row's size in memory. DuckDB stores 16 bytes for each variable-length value in
+ * addition to its content.
+ */
 const widthSql = (fields: readonly Field[]): string => {
   const lengths = fields.flatMap(({ name, type }) => {
     if (type === 'string') return `strlen(${quoteName(name)})`;

@@ -7,13 +7,13 @@ import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/se
 import { duckType } from '../iceberg/schema/duckdb-types.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 
-/** The columns of a table of the lake, for `stageJson`. */
+/** Returns a lake table's columns with their DuckDB types, for `stageJson`. */
 export const stagedColumns = ({ fields }: Schema): Record<string, string> =>
   Object.fromEntries(fields.map(({ name, type }) => [name, duckType(type)]));
 
 /**
- * Makes a table of the session of JSON objects, one a line, through a file: they may be many. `columns`: their types in
- * DuckDB, by name.
+ * Loads JSON lines into a DuckDB table, through a file because there may be many. `columns` maps column names
+ * to DuckDB types.
  */
 export const stageJson = async (
   { connection, folder }: DuckSession,

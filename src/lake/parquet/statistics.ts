@@ -6,7 +6,7 @@ import { decodeValue, lowerBound, upperBound } from '../iceberg/scan/bounds.ts';
 import { decimalOf, type FoundField, fieldsById, type Schema, type Type } from '../iceberg/schema/schema.ts';
 import { compareValues, type Value } from '../iceberg/values.ts';
 
-/** What a manifest says of a Parquet file beyond its place; maps are by field id. */
+/** The statistics that a manifest records for a Parquet file. Maps are keyed by field id. */
 export type FileStats = {
   readonly records: number;
   readonly columnSizes: Map<number, number>;
@@ -18,25 +18,28 @@ export type FileStats = {
   readonly splitOffsets: readonly number[];
 };
 
-/** What is read of a footer. Its fields have the numbers that parquet.thrift gives them. */
+/** The parts of a Parquet footer that are used here. Fields are named by their numbers in parquet.thrift. */
 type Footer = {
   readonly field_2: readonly SchemaElement[];
-  /** `num_rows` */
+  /** Thrift field `num_rows`. */
   readonly field_3: bigint;
   /** `row_groups`: their `columns`, each with its `meta_data`. */
   readonly field_4: readonly { readonly field_1: readonly { readonly field_3: Chunk }[] }[];
 };
 
-/** `name`, `num_children`, `field_id` */
+/** Thrift fields `name`, `num_children` and `field_id`, in that order. */
 type SchemaElement = { readonly field_4: Uint8Array; readonly field_5?: number; readonly field_9?: number };
 
-/** `num_values`, `total_compressed_size`, `data_page_offset`, `dictionary_page_offset`, `statistics` */
+/**
+ * Thrift fields `num_values`, `total_compressed_size`, `data_page_offset`, `dictionary_page_offset` and
+ * `statistics`, in that order.
+ */
 type Chunk = {
   readonly field_5: bigint;
   readonly field_7: bigint;
   readonly field_9: bigint;
   readonly field_11?: bigint;
-  /** `null_count`, `max_value`, `min_value` */
+  /** Column statistics: Thrift fields `null_count`, `max_value` and `min_value`, in that order. */
   readonly field_12?: {
     readonly field_3?: bigint;
     readonly field_5?: Uint8Array;
@@ -45,9 +48,9 @@ type Chunk = {
 };
 
 /**
- * Reads the statistics of a local Parquet file from its footer, by field id. Bounds come only for columns that
- * have one value a row, and only where every row group has them.
- * @throws Error for a file whose columns do not carry the ids of the schema, or that has nulls in a required column
+ * Reads a local Parquet file's statistics from its footer, by field id. A column gets bounds only if it is
+ * not repeated and every row group has them.
+ * @throws Error if the file's columns lack the schema's field ids, or a required column has nulls
  */
 export const parquetStats = async (
   connection: DuckDBConnection,
@@ -64,7 +67,10 @@ export const parquetStats = async (
   return stats;
 };
 
-/** As `parquetStats`, of the bytes of a footer; without NaNs, which no footer counts. */
+/**
+ * Like `parquetStats`, but from the bytes of a footer. NaN counts are left empty, because footers do not
+ * record them.
+ */
 export const footerStats = (schema: Schema, bytes: Uint8Array, path: string): FileStats => {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const footer = deserializeTCompactProtocol({ view, offset: 0 }) as Footer;
@@ -130,13 +136,16 @@ const addColumn = (stats: FileStats, { id, type, repeated }: FoundField, chunks:
   if (raised) stats.upperBounds.set(id, raised);
 };
 
-/** The row groups' values from the least to the greatest; none where one of them does not say. */
+/** Decodes and sorts the row groups' bounds. Returns an empty array if any row group lacks one. */
 const inOrder = (type: Type, found: readonly (Uint8Array | undefined)[]): Value[] => {
   const values = found.flatMap((bytes) => (bytes && valueIn(type, bytes)) ?? []);
   return values.length === found.length ? values.sort(compareValues) : [];
 };
 
-/** Parquet has values as Iceberg has them, but for decimals of up to 18 digits: their bytes go the other way. */
+/**
+ * Decodes a Parquet statistic. The encoding matches Iceberg's, except that decimals of up to 18 digits are
+ * little-endian.
+ */
 const valueIn = (type: Type, bytes: Uint8Array): Value | null => {
   const value = decodeValue(type, (decimalOf(type)?.precision ?? 38) > 18 ? bytes : bytes.toReversed());
   return typeof value === 'number' && !Number.isFinite(value) ? null : value;
@@ -152,7 +161,10 @@ const requireValues = (schema: Schema, stats: FileStats, path: string): void => 
   }
 };
 
-/** Footers do not count NaN, and a reader must know whether bounds speak for all values. Only float columns are read. */
+/**
+ * Counts the NaNs in float columns. Footers omit them, and readers need the count to know whether bounds
+ * cover all values.
+ */
 const countNans = async (
   connection: DuckDBConnection,
   schema: Schema,

@@ -25,7 +25,10 @@ export type WriterDeps = { readonly lake: { readonly store: Store }; readonly se
 export type WriteOptions = {
   /** Bytes of Parquet to aim at for one file. Default: the table's `write.target-file-size-bytes`, else 128 MiB. */
   readonly targetFileBytes?: number;
-  /** Rows of a row group: fewer give readers more to skip, more compress better. Default 122,880, or as many as make 16 MB. */
+  /**
+   * Rows per row group. Fewer rows allow more skipping; more compress better. Default: 122,880, capped at
+   * about 16 MB.
+   */
   readonly rowGroupSize?: number;
 };
 
@@ -70,9 +73,9 @@ const columnsOf = async (connection: DuckDBConnection, relation: string): Promis
 };
 
 /**
- * A SELECT that gives a relation's rows the table's columns, in order and with their types. Columns that the relation
- * lacks are null: another engine may have added them to the table.
- * @throws Error where a column that the relation lacks is required
+ * Returns a SELECT of the relation with the table's columns, order and types. Missing columns become null,
+ * since another engine may have added them to the table.
+ * @throws Error if a missing column is required
  */
 export const projectToTable = async (
   connection: DuckDBConnection,
@@ -93,11 +96,11 @@ const projection = (
 };
 
 /**
- * Writes the rows of `relation` (anything that may stand behind FROM, with the table's column names) as Parquet
- * files of the table: split by partition, sorted by the sort order, near the target size. Columns that are absent
- * become null. Memory use does not depend on the number of rows. Nothing is visible before a commit.
- * @throws Error for a column that the table does not have, or of a type whose values could be changed by the
- * conversion (a double into a long): cast it in the relation
+ * Writes the rows of `relation` (any FROM item with the table's column names) as the table's Parquet files:
+ * split by partition, sorted, and near the target size. Missing columns become null. Memory use does not
+ * depend on the row count. Nothing is visible before a commit.
+ * @throws Error for an unknown column, or a lossy conversion (such as double to long), which needs an
+ * explicit cast
  */
 export const writeDataFiles = async (
   deps: WriterDeps,
@@ -163,7 +166,7 @@ const sortSql = (table: Table): SortKey[] => {
   });
 };
 
-/** Types whose every value the other holds unchanged. */
+/** For each target type, the source types that convert to it without loss. */
 const safeCasts: Record<string, readonly string[]> = {
   INTEGER: ['TINYINT', 'SMALLINT', 'UTINYINT', 'USMALLINT'],
   BIGINT: ['TINYINT', 'SMALLINT', 'INTEGER', 'UTINYINT', 'USMALLINT', 'UINTEGER'],
@@ -250,10 +253,13 @@ const partitionRanges = async (
   });
 };
 
-/** A writer holds a few row groups in memory, and a reader decodes a whole one to find a single row. */
+/**
+ * Maximum row group size. A writer holds a few row groups in memory, and a reader decodes a whole one to find
+ * a single row.
+ */
 const maxRowGroupBytes = 16 * 1024 * 1024;
 
-/** The rows of a row group, if `rows` rows take about `bytes` in memory. */
+/** Returns the number of rows per row group, given that `rows` rows take about `bytes` in memory. */
 export const rowGroupRows = (rows: number, bytes: number, max = 122_880): number =>
   Math.min(max, Math.max(2_048, Math.floor((maxRowGroupBytes * rows) / bytes)));
 
@@ -314,14 +320,18 @@ export const importDataFile = async (
   const { metadata } = table;
   const file = newDataFile(metadata, partition);
   const stats = await parquetStats(deps.session.connection, currentSchema(metadata), localFile);
-  // Room for a megabyte that most files do not have costs more than the rest of the import.
+  // Size the read buffer to the file: allocating a full megabyte for a small file costs more than the rest of
+  // the import.
   const highWaterMark = Math.min((await stat(localFile)).size, 1024 * 1024);
   const content = createReadStream(localFile, { highWaterMark });
   const bytes = await writeLocation(deps.lake.store, file.path, content);
   return { ...file, ...stats, bytes, sortOrderId: metadata['default-sort-order-id'] || undefined };
 };
 
-/** What a new file is and where it lies among the table's data. @throws Error for values that do not fit the default spec */
+/**
+ * Returns the descriptor of a new data file, with a unique path in the table's data folder.
+ * @throws Error if the partition values do not fit the default spec
+ */
 export const newDataFile = (
   metadata: TableMetadata,
   partition: readonly PartitionValue[],
@@ -336,7 +346,10 @@ export const newDataFile = (
   return { content: 'data', path, format: 'PARQUET', specId: metadata['default-spec-id'], partition };
 };
 
-/** `day=2026-11-22/area=CRD/`: for people and for engines without Iceberg; Iceberg readers do not look at it. */
+/**
+ * Returns a partition's folder, such as `day=2026-11-22/area=CRD/`. It is only for people and non-Iceberg
+ * engines; Iceberg readers ignore it.
+ */
 const partitionFolder = (
   columns: readonly PartitionColumn[],
   partition: readonly PartitionValue[],
@@ -345,6 +358,7 @@ const partitionFolder = (
   const encoded = parts.map((part) =>
     encodeURIComponent(part.normalize('NFC').toWellFormed()).replaceAll('%3D', '='),
   );
-  // Names are cut by file systems at 255 bytes: a long value is left out of the path, it stands in the manifest.
+  // File systems limit names to 255 bytes, so the folder is omitted for long values. The manifest still has
+  // them.
   return encoded.some((part) => part.length > 120) ? '' : encoded.map((part) => `${part}/`).join('');
 };

@@ -15,7 +15,7 @@ import { policyOfTable } from './decide.ts';
 import type { Policies } from './policies.ts';
 import { ownPolicy } from './table-policy.ts';
 
-/** A request to see the personal columns of a table as they are. It ends by itself. */
+/** A time-limited request to see a table's personal columns unmasked. */
 export type DataAccess = z.output<typeof accessSchema>;
 
 type AccessRow = {
@@ -59,10 +59,16 @@ type AccessDeps = {
 };
 type Caller = { readonly principal: Principal; readonly requestId: string };
 
-/** Longest time that one request may be for: who needs it longer asks again, and says again why. */
+/**
+ * Maximum duration of an access request, in days. Longer access needs a new request with a new justification.
+ */
 const maxDays = 90;
 
-/** @throws Problem `validation-failed` for what the table is not open for, or for too long */
+/**
+ * Records a request to see a table's personal columns.
+ * @throws Problem `validation-failed` if the table does not allow the purpose, or the end time is out of
+ * range
+ */
 export const requestAccess = async (
   { db, clock, policies, lake }: AccessDeps,
   { principal, requestId }: Caller,
@@ -116,7 +122,10 @@ const onlyRow = (rows: readonly AccessRow[]): AccessRow => {
   return row;
 };
 
-/** Newest first: an administrator of all areas sees everybody's, others see their own. */
+/**
+ * Lists access requests, newest first: everyone's for an administrator of all areas, otherwise the caller's
+ * own.
+ */
 export const listAccess = async (
   { db, clock }: Pick<AccessDeps, 'db' | 'clock'>,
   { clientId, subject, scopes, areas }: Principal,
@@ -137,9 +146,9 @@ const decisions = {
 export type AccessDecision = keyof typeof decisions;
 
 /**
- * Grants, refuses or ends an access. Nobody grants their own. A grant holds in every area that its holder has now or
- * later, so only an administrator of all areas decides.
- * @throws Problem `not-found`, `second-person-required`, `conflict` where it was decided already
+ * Grants, denies or revokes an access request. Requesters cannot grant their own. A grant applies in all the
+ * holder's present and future areas, so only an administrator of all areas may decide.
+ * @throws Problem `not-found`, `second-person-required`, or `conflict` if it was already decided
  */
 export const decideAccess = async (
   { db, clock }: Pick<AccessDeps, 'db' | 'clock'>,
@@ -179,7 +188,7 @@ export const decideAccess = async (
   });
 };
 
-/** Tables whose personal columns somebody may see now. */
+/** Returns the tables whose personal columns this user may currently see unmasked. */
 export const grantedTables = async (
   db: Db,
   { clientId, subject }: Pick<Principal, 'clientId' | 'subject'>,

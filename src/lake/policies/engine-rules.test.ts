@@ -27,7 +27,7 @@ it('says to Trino who sees which rows, and what stands in for personal columns',
     columns: [{ name: 'requisitante_id', mask: expect.stringMatching(/^CASE WHEN regexp_like\(.*\) END$/s) }],
   });
   expect(areas).not.toHaveProperty('filter');
-  // Bronze is for administrators, and what no rule names is for nobody.
+  // Bronze is restricted to administrators, and the final rule denies everything else.
   expect(others).toEqual({ privileges: [] });
 });
 

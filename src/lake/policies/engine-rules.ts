@@ -14,7 +14,7 @@ export type GovernedTable = {
   readonly name: TableName;
   readonly schema: Schema;
   readonly properties?: TableProperties;
-  /** Of its oldest snapshot, which these engines can read too. */
+  /** Sequence number of the table's oldest snapshot, which Trino and Athena can also read. */
   readonly sequence?: number | undefined;
 };
 
@@ -33,12 +33,13 @@ const withPolicies = (policies: Policies, tables: readonly GovernedTable[]) => {
   });
 };
 
-/** Groups of users that the rules for Trino know; who reads an area's rows is in `area-<its id>`. */
+/** User groups that the Trino rules refer to. Readers of an area's rows are in the group `area-<id>`. */
 const groups = { administrators: 'lastro-admin', readers: 'lastro-lake', allAreas: 'areas-all' };
 
 /**
- * The policies as rules of Trino's file-based access control. Each table has its own, and what has none is denied: a
- * pattern would also let in `envelopes$partitions`, where the bounds of personal columns stand.
+ * Converts the policies to Trino file-based access control rules. Each table has an exact rule, and anything
+ * else is denied: a pattern would also match `envelopes$partitions`, which exposes the bounds of personal
+ * columns.
  * Source: https://trino.io/docs/current/security/file-system-access-control.html
  */
 export const trinoRules = (policies: Policies, tables: readonly GovernedTable[], catalog: string) => ({
@@ -79,7 +80,7 @@ const requirePersonalColumns = (policies: Policies, name: TableName, schema: Sch
   if (missing) throw new ExpectedError(missing);
 };
 
-/** Trino reads names in rules as regular expressions. */
+/** Escapes a name, because Trino treats names in rules as regular expressions. */
 const exactly = (name: string): string => name.replace(/[.$]/g, '\\$&');
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;

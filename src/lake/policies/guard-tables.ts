@@ -9,11 +9,14 @@ import { loadPolicy } from './decide.ts';
 import { missingColumnsMessage, type Policies } from './policies.ts';
 import { auditedColumns, mayRead, personalColumns, type TablePolicy } from './table-policy.ts';
 
-/** Who asks for data of the lake. */
+/** The caller of a lake query. */
 export type LakeReader = Pick<Principal, 'scopes' | 'areas'> & {
-  /** Tables whose personal columns were granted to them, for as long as that holds. */
+  /** Tables whose personal columns the reader is currently allowed to see unmasked. */
   readonly granted: Pick<ReadonlySet<string>, 'has'>;
-  /** They have the installation's credentials, so no table is closed to them. Masks and row filters still apply. */
+  /**
+   * True for someone with the installation's credentials, who may read every table. Masks and row filters
+   * still apply.
+   */
   readonly isOperator?: boolean;
 };
 
@@ -25,8 +28,8 @@ export type PersonalRead = {
 };
 
 /**
- * The policies as a guard for one reader's queries.
- * @param record told of each look at personal columns before it happens: what can't be recorded is not shown
+ * Returns a guard that enforces the policies on one reader's queries.
+ * @param record called before each read of personal columns; if it throws, the query fails
  */
 export const guardTables =
   (policies: Policies, reader: LakeReader, record: (read: PersonalRead) => Promise<void>): Guard =>
@@ -76,7 +79,10 @@ const rowsOf = (
   return [{ column: column.name, op: 'in', values: [...areas] }];
 };
 
-/** Text and lists of text can be masked; what else is personal can only be hidden. */
+/**
+ * Returns the SQL that replaces a personal column. Only strings and lists of strings can be masked; other
+ * types become NULL.
+ */
 const maskOf = ({ name, type }: Field, shown: 'masked' | 'hidden'): string => {
   const column = quoteName(name);
   if (shown === 'masked' && type === 'string') return columnMaskSql(column);

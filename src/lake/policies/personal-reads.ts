@@ -8,7 +8,7 @@ import type { Policies } from './policies.ts';
 
 type Trail = { readonly db: Db; readonly clock: () => Date };
 
-/** Tells the audit trail who looks at personal columns, and by which query. */
+/** Returns a function that records in the audit trail who read personal columns, and with which query. */
 export const recordPersonalRead =
   ({ db, clock }: Trail, { sql, ...who }: { by: string; requestId?: string; sql?: string }) =>
   ({ table, ...read }: PersonalRead): Promise<void> =>
@@ -20,7 +20,10 @@ export const recordPersonalRead =
       detail: { ...read, ...(sql === undefined ? {} : { sql: maskText(sql).slice(0, 2_000) }) },
     });
 
-/** Who holds the terminal holds the database: nothing is kept from them, and what they look at is in the audit trail. */
+/**
+ * The guard for CLI queries. The CLI user already has the database credentials, so nothing is restricted, but
+ * reads of personal columns are audited.
+ */
 export const guardForTerminal = (policies: Policies, trail: Trail): Guard =>
   guardTables(
     policies,

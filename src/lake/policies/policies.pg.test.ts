@@ -43,7 +43,7 @@ beforeAll(async () => {
   firstVersion = String(
     (await loadTable(test.lake, 'gold.envelopes')).metadata.snapshots[0]?.['snapshot-id'],
   );
-  // An older version knows the personal column by another name.
+  // Rename the column, so that the older snapshot has the personal column under another name.
   await changeSchema(test.lake, 'gold.envelopes', [{ rename: 'cliente', to: 'requisitante_id' }]);
   await test.create('staging.bruto', { columns: [{ name: 'cpf', type: 'string' }] });
   await test.add('staging.bruto', `(SELECT '${otherCpf}' AS cpf)`);
@@ -75,7 +75,7 @@ const ask = (sql: string, caller = reader(), db = database.pool): Promise<Reader
   return queryAsReader(deps, caller, { sql, maxRows: 100 }, limits);
 };
 
-/** Everything that somebody learns from a query: its answer, or the words of its refusal. */
+/** Returns everything that a query reveals to its caller: the rows or the error message. */
 const learned = async (sql: string): Promise<string> => {
   try {
     return JSON.stringify((await ask(sql)).rows);

@@ -12,19 +12,22 @@ const entrySchema = z.strictObject({
   about: z.string(),
   /** Where the rows come from. */
   source: z.string().default(''),
-  /** Absent: the table keeps its declared or built-in readers. */
+  /** Who may read the table. If absent, the table keeps its declared or built-in readers. */
   readers: z.enum(['lake', 'admin']).optional(),
-  /** The column that says whose row it is: an area sees its own. Absent: everybody sees all rows. */
+  /**
+   * The column with each row's area id. A reader sees only the rows of their own areas; if absent, everyone
+   * sees all rows.
+   */
   area: z.string().optional(),
   personal: personalSchema.default({}),
-  /** What the personal columns may be granted for. */
+  /** The purposes for which access to the personal columns may be granted. */
   purposes: z.array(z.string()).default([]),
 });
 
 const policiesSchema = z
   .strictObject({
     purposes: z.record(z.string(), z.string()),
-    /** By table, `namespace.*`, and `*` for all others. */
+    /** Policies keyed by table name, `namespace.*`, or `*` for all other tables. */
     tables: z.record(z.string().regex(/^(\*|[\p{L}\p{N}_.-]+(\.\*)?)$/u), entrySchema),
   })
   .refine(
@@ -41,9 +44,9 @@ export type PolicyEntry = z.output<typeof entrySchema>;
 type PolicyFile = z.output<typeof policiesSchema>;
 
 export type Policies = PolicyFile & {
-  /** Who reads a table that declares no readers. */
+  /** The readers of a table that declares none. */
   readonly defaultReaders: 'admin' | 'lake';
-  /** The built-in policies, if these are an operator's. */
+  /** The built-in policies. Set only if these policies come from an operator's file. */
   readonly builtIn?: PolicyFile;
   /** The tables that each SQL model reads, for models that an earlier release built without recording their lineage. */
   readonly modelSources?: ReadonlyMap<string, readonly string[]>;

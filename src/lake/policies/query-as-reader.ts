@@ -23,12 +23,12 @@ export type ReaderQueryDeps = {
 export type ReaderQueryResult = {
   readonly columns: Column[];
   readonly rows: SqlValue[][];
-  /** There are more rows than were asked for, or than fit an answer. */
+  /** True if rows were omitted because of the row limit or the response size limit. */
   readonly truncated: boolean;
   readonly elapsedMs: number;
 };
 
-/** An answer is made in memory, and read by a page. */
+/** Maximum size of a result, which is built in memory and displayed in a web page. */
 const maxBytes = 8 * 1024 * 1024;
 
 /**
@@ -67,7 +67,10 @@ export const queryAsReader = async (
   return { ...answer, elapsedMs: Math.round(performance.now() - begun) };
 };
 
-/** What DuckDB says of a query is said to who wrote it; what it says of this machine is not. */
+/**
+ * Maps a query error to an API problem. Errors in the query are shown to its author; engine errors are not,
+ * since they may describe the host.
+ */
 const problemOf = (error: unknown): unknown => {
   if (error instanceof QueryTimeoutError) return new Problem('too-much-work', error.message);
   if (!(error instanceof QueryError)) return error;

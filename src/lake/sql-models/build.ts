@@ -60,7 +60,8 @@ export const buildModel = async (
   const rows = await checkResult(model, result, part);
   const columns = found && !model.isRedefined ? await keptColumns(result, found) : result.columns;
   const schema = found ? changedColumns(columns, found) : [];
-  // The other groups have no values for the new columns.
+  // After a schema change, rebuild the whole table, because the other groups have no values for the new
+  // columns.
   if (part && schema.length > 0) {
     await result[Symbol.asyncDispose]();
     return await buildModel(deps, model, null, onChange);
@@ -122,13 +123,13 @@ export const claimModelTable = async (
   return declareProtection({ lake, pool }, claimed, model);
 };
 
-/** Has a model that an earlier release built computed again, which records its lineage. */
+/** Marks a model as stale if an earlier release built it without lineage, so that the rebuild records it. */
 export const requireLineage = async (pool: ModelDeps['pool'], table: Table | null): Promise<void> => {
   if (table && !(lineageProperty in table.metadata.properties))
     await markModel(pool, formatTableName(table.name));
 };
 
-/** The tables behind what a model reads, through views too. Undefined: one of them does not exist yet. */
+/** Returns the tables that a model reads, directly or through views. Undefined if one does not exist yet. */
 export const sourceTables = async (
   { lake, session }: ModelDeps,
   { reads }: SqlModel,
@@ -159,7 +160,10 @@ const isPartitioned = ({ incremental }: SqlModel, { metadata }: Table): boolean 
   return fields.length === 1 && fields[0]?.transform === 'identity' && fields[0]['source-id'] === id;
 };
 
-/** Undefined: the whole table must be rebuilt, because it is not partitioned by the groups. */
+/**
+ * Describes the partitions of the stale groups. Returns undefined if the table is not partitioned by group
+ * and must be rebuilt in full.
+ */
 const partOf = (model: SqlModel, table: Table, groups: readonly string[]): Part | undefined => {
   if (!model.incremental || !isPartitioned(model, table)) return undefined;
   const { column } = model.incremental;
@@ -180,7 +184,10 @@ const partOf = (model: SqlModel, table: Table, groups: readonly string[]): Part 
   };
 };
 
-/** Returns the number of rows. @throws ModelError */
+/**
+ * Checks the result's columns, key and tests, and returns its row count.
+ * @throws ModelError
+ */
 const checkResult = async (
   model: SqlModel,
   { columns, relation, rows }: ModelResult,
@@ -195,7 +202,7 @@ const checkResult = async (
   if (missing.length > 0)
     throw new ModelError(model, `expected the column ${[...new Set(missing)].join(', ')} in its result`);
   const first = async (sql: string) => (await rows(`${sql} LIMIT 1`))[0];
-  // The key identifies a row. Its other columns may be personal.
+  // Error messages show only a row's key, because its other columns may be personal.
   const shown = (row: Record<string, unknown>): string =>
     maskText(
       JSON.stringify(Object.fromEntries(Object.entries(row).filter(([name]) => key.includes(name)))),
@@ -230,7 +237,7 @@ const checkResult = async (
   return Number((await rows(`SELECT count(*) AS n FROM ${relation}`))[0]?.['n']);
 };
 
-/** Whether the table has exactly the result's rows, which are distinct, among those of `where`. */
+/** Whether the table's rows that match `where` equal the result's rows, which must be distinct. */
 const isSame = async (result: ModelResult, table: Table, where: string, count: number): Promise<boolean> => {
   if (currentSchema(table.metadata).fields.length !== result.columns.length) return false;
   const list = result.columns.map(({ name }) => quoteName(name)).join(', ');
@@ -243,7 +250,10 @@ const isSame = async (result: ModelResult, table: Table, where: string, count: n
   return fresh.length === 0;
 };
 
-/** Done before the commit: a table created in a transaction that fails would leave its folder behind. */
+/**
+ * Creates or repartitions the model's table. This happens before the commit, because a table created in a
+ * failed transaction would leave its folder behind.
+ */
 const prepareTable = async (
   { lake, pool }: ModelDeps,
   model: SqlModel,

@@ -11,8 +11,8 @@ import { engineSpecific } from './portability.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
 
 /**
- * Runs a model on the engine that its dialect allows. A model without a dialect is in DuckDB's: it leaves DuckDB only if its
- * SQL is known to mean the same on the other engine, or if DuckDB does not accept it at all.
+ * Runs a model on an engine that its dialect allows. A model without a dialect runs on DuckDB, unless its SQL
+ * is known to be portable or DuckDB rejects it.
  * @throws ModelError
  */
 export const runModel = async (
@@ -50,7 +50,7 @@ export const runModel = async (
     : runOnDuckDb(deps, model, part, await queryEngine?.());
 };
 
-/** Columns of the result, and of the tables that the model may read them from, that Athena does not keep exactly. */
+/** Returns the result and source columns whose values Athena may not preserve exactly. */
 const alteredByAthena = async (
   { lake }: ModelDeps,
   { sql, reads, input }: SqlModel,
@@ -94,9 +94,9 @@ const obstacleOf = async (
 };
 
 /**
- * Runs a model on DuckDB and on the cluster, and gives `compare` both results as relations of the session. Undefined: the
- * lake has no cluster, or the model's dialect binds it to one engine.
- * @throws ModelError one of the engines does not accept the SQL
+ * Runs a model on DuckDB and on the cluster, and passes both results to `compare` as relations of the
+ * session. Returns undefined if the lake has no cluster or the model's dialect is tied to one engine.
+ * @throws ModelError if either engine rejects the SQL
  */
 export const onBothEngines = async <T>(
   deps: ModelDeps,

@@ -12,27 +12,36 @@ export type Dialect = (typeof dialects)[number];
 /** The groups of an incremental model that are recomputed, as text; null: the whole table. */
 export type Groups = readonly string[] | null;
 
-/** A table that is the result of a SELECT over other tables: a pipeline's gold table, or a domain of consolidation. */
+/**
+ * A table defined by a SELECT over other tables: a pipeline's gold table, or a consolidation model
+ * ("domain").
+ */
 export type SqlModel = {
   readonly table: string;
-  /** How errors name it: `gold.selic_mensal`, `domain pull_requests`. */
+  /** The model's name in error messages, such as `gold.selic_mensal` or `domain pull_requests`. */
   readonly label: string;
   readonly owner: string;
   readonly readers?: Readers | undefined;
-  /** Personal columns besides those that it inherits. */
+  /** Personal columns in addition to those inherited from the model's sources. */
   readonly personal?: Personal | undefined;
-  /** Why it does not inherit the masks and row filters of its sources. */
+  /** The justification for not inheriting the masks and row filters of the model's sources. */
   readonly declassify?: string | undefined;
   readonly sql: string;
-  /** Default: the configured engine if the SQL means the same there (see `engineSpecific`), else DuckDB. */
+  /**
+   * The model's SQL dialect. By default it runs on the configured engine if the SQL is portable (see
+   * `engineSpecific`), otherwise on DuckDB.
+   */
   readonly dialect?: Dialect | undefined;
-  /** Changes with the definition: the table is then rebuilt. */
+  /** Hash of the model's definition. If it changes, the table is rebuilt. */
   readonly hash: string;
-  /** Its author has changed it or asked for a rebuild: the table gets exactly the result's columns (see `keptColumns`). */
+  /**
+   * True if the author changed the model or requested a rebuild. The table then gets exactly the result's
+   * columns (see `keptColumns`).
+   */
   readonly isRedefined?: boolean;
-  /** The tables and views that it reads. */
+  /** The tables and views that the model reads. */
   readonly reads: readonly string[];
-  /** Unique in the result. */
+  /** Columns that must be unique together in the result. */
   readonly key: readonly string[];
   readonly allowNullKey: boolean;
   /** SELECTs over `result` that must return no row. */
@@ -46,13 +55,13 @@ export type SqlModel = {
       }
     | undefined;
   /**
-   * A relation that the SQL reads by name instead of a table. With it, the input is restricted to the stale groups.
-   * Without it, the result is.
+   * A named relation that the SQL reads instead of a table. If set, an incremental build filters this input
+   * to the stale groups; otherwise it filters the result.
    */
   readonly input?: {
     readonly name: string;
     readonly table: string;
-    /** The rows of `table` that can belong to these groups, to skip files. */
+    /** Returns a predicate for the rows of `table` that can belong to these groups, used to prune files. */
     readonly filter: (groups: Groups) => Predicate;
     /** The relation, as a SELECT over `rows`. */
     readonly select: (rows: string, dialect: Dialect, groups: Groups) => string;
@@ -67,5 +76,5 @@ export class ModelError extends ExpectedError {
   }
 }
 
-/** A query as a subquery, whatever semicolon or comment it ends with. */
+/** Wraps a query as a subquery, allowing for a trailing semicolon or comment. */
 export const subquery = (sql: string): string => `(\n${sql.replace(/;(\s|--[^\n]*)*$/, '')}\n)`;

@@ -46,8 +46,9 @@ const describe = async (work: Work, model: SqlModel): Promise<ModelColumn[]> => 
 };
 
 /**
- * Runs a model into a work table: no row passes through this process. `columns` are its types on DuckDB, so that the table
- * is the same on both engines; without them the cluster's own are used.
+ * Runs a model into a work table on the cluster, so no rows pass through this process. `columns` are the
+ * result's types on DuckDB, which keeps the table the same on both engines; if absent, the cluster's types
+ * are used.
  * @throws ModelError; QueryError if the cluster fails
  */
 export const runOnCluster = async (

@@ -55,7 +55,7 @@ const showInputs = async (
   return statement.tables.some(({ at }) => at !== undefined) ? toSql(connection, statement.tree) : model.sql;
 };
 
-/** Types of DuckDB that the lake lacks. A sum of integers is a HUGEINT, and stays exact. */
+/** Storage types for DuckDB types that Iceberg lacks. A sum of integers is a HUGEINT, and must stay exact. */
 const storedAs: Readonly<Record<string, ModelColumn['type']>> = {
   HUGEINT: 'decimal(38, 0)',
   UHUGEINT: 'decimal(38, 0)',
@@ -113,8 +113,8 @@ export const describeOnDuckDb = async (deps: ModelDeps, model: SqlModel): Promis
 };
 
 /**
- * Runs a model into the table `result` of the session. With `engine`, that engine computes the rows and this process
- * fetches them: the way of SQL_ENGINE without TRANSFORM_ENGINE.
+ * Runs a model into the session's table `result`. With `engine` (SQL_ENGINE set without TRANSFORM_ENGINE),
+ * that engine computes the rows and this process fetches them.
  * @throws ModelError
  */
 export const runOnDuckDb = async (

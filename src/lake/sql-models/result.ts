@@ -20,20 +20,23 @@ export type ModelColumn = { readonly name: string; readonly type: PrimitiveType 
 /** The stale groups of an incremental model, in each form that is needed. */
 export type Part = {
   readonly groups: readonly string[];
-  /** SQL that both engines accept. */
+  /** A SQL condition that selects the stale groups, valid on both DuckDB and Trino. */
   readonly condition: string;
   readonly filter: Predicate;
   readonly partitions: readonly (readonly PartitionValue[])[];
 };
 
-/** A model's rows on the engine that computed them, until it is disposed of. */
+/** A model's result, held on the engine that computed it until disposal. */
 export type ModelResult = AsyncDisposable & {
   readonly columns: readonly ModelColumn[];
-  /** The rows, in the SQL of `rows`. */
+  /** The relation that holds the result, for use in queries passed to `rows`. */
   readonly relation: string;
-  /** Runs a small query on that engine. It may also read `result` and the model's input. */
+  /** Runs a small query on the model's engine. The query may refer to `result` and the model's input. */
   readonly rows: (sql: string) => Promise<Record<string, unknown>[]>;
-  /** A table's rows in the SQL of `rows`. Those outside the stale groups may be missing. */
+  /**
+   * Returns a relation with a table's current rows, for queries passed to `rows`. Rows outside the stale
+   * groups may be missing.
+   */
   readonly previous: (table: Table) => Promise<string>;
   /** The rows as a relation of this process's DuckDB. */
   readonly local: () => Promise<string>;

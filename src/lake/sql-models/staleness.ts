@@ -26,7 +26,7 @@ export type Staleness = { readonly groups: Groups; readonly versions: readonly s
 
 type State = Pick<SqlModel, 'table' | 'hash' | 'incremental'>;
 
-/** Undefined: the model is up to date. */
+/** Returns the groups that a model must recompute, or undefined if it is up to date. */
 export const readStaleness = async (db: Db, model: State): Promise<Staleness | undefined> => {
   const { rows } = await db.query<{
     hash: string | null;
@@ -83,7 +83,7 @@ export const registerModel = async (pool: Pool, model: State, tables: readonly s
   );
   if (known.rowCount === 1) return;
   await transaction(pool, async (tx) => {
-    // Waits for commits that have looked for dependent models already, and so missed this one.
+    // The lock waits for in-flight commits that have already looked up dependent models and missed this one.
     await tx.query('LOCK TABLE sql_model_stale IN SHARE ROW EXCLUSIVE MODE');
     await tx.query(
       `INSERT INTO sql_models (table_name, reads, grouping) VALUES ($1, $2, $3)
@@ -100,7 +100,7 @@ export const recordBuild = async (
   model: State,
   { versions }: Pick<Staleness, 'versions'>,
 ): Promise<void> => {
-  // A locked mark is getting a new version, so it stays anyway. Waiting for it could deadlock.
+  // Skip locked marks: they are being given a new version and would stay anyway, and waiting could deadlock.
   await tx.query(
     `DELETE FROM sql_model_stale WHERE (table_name, group_key) IN (
        SELECT table_name, group_key FROM sql_model_stale WHERE table_name = $1 AND version = ANY ($2) FOR UPDATE SKIP LOCKED)`,

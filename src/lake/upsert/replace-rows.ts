@@ -33,7 +33,7 @@ export type ReplaceRequest = {
   readonly streaming?: boolean;
 };
 
-/** However small a change is, it may rewrite this much: small tables then never have delete files. */
+/** Budget for rewriting files in any change, however small, so that small tables never get delete files. */
 const rewriteAllowance = { rows: 20_000, bytes: 2 * 1024 * 1024 };
 
 /** Whether a table's readers may not understand delete files. */
@@ -41,8 +41,9 @@ export const isCopyOnWrite = (table: Table): boolean =>
   hasHiveManifests(table) || table.metadata.properties['write.merge.mode'] === 'copy-on-write';
 
 /**
- * Writes the files that replace some rows of a table by others, at a cost that follows the change. Only files that lose a
- * row are touched. One that is small, or loses half of its rows, is rewritten; any other gets a position delete file.
+ * Writes the files that replace some of a table's rows, at a cost proportional to the change. Only files that
+ * lose a row are touched: one that is small or loses at least half its rows is rewritten, and any other gets
+ * a position delete file.
  */
 export const replaceRows = async (deps: RewriteDeps, request: ReplaceRequest): Promise<RowReplacement> => {
   const { table, plan, remove, add, rewrite = [] } = request;

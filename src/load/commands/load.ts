@@ -71,7 +71,10 @@ const sourceOf = (
   throw new ExpectedError('a postgres:// source needs either --source-table or --query');
 };
 
-/** The command line again, for a worker in another folder. Standard input is gone by then, and no password is stored. */
+/**
+ * Rebuilds the command line with absolute paths, so that a worker can retry it. Returns undefined for
+ * standard input, which cannot be replayed, and for PostgreSQL, whose password must not be stored.
+ */
 const retryArguments = (sources: readonly string[], flags: LoadFlags): string[] | undefined => {
   if (sources.some((source) => /^(-$|\/dev\/(fd|stdin))/.test(source) || isPostgresUrl(source)))
     return undefined;

@@ -1,6 +1,8 @@
 import type { QuarantineKind } from '../../platform/cli/quarantine-kind.ts';
 
-/** Rows that did not match their table. The columns are in `writing/quarantine.ts`. */
+/**
+ * The quarantine of rows that did not fit their table. Its columns are defined in `writing/quarantine.ts`.
+ */
 export const loadQuarantine: QuarantineKind = {
   name: 'load',
   tablePattern: /^(.+)_quarantine$/,

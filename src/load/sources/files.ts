@@ -109,7 +109,7 @@ export const hashOf = async (path: string, signal?: AbortSignal): Promise<string
   return hash.digest('hex');
 };
 
-/** Changes whenever the file does. */
+/** Returns a token (inode, size and modification time) that changes whenever the file does. */
 export const versionOf = async (path: string): Promise<string> => {
   const found = await stat(path).catch(() => undefined);
   return `${found?.ino} ${found?.size} ${found?.mtimeMs}`;

@@ -13,7 +13,7 @@ import type { PostgresFile } from './postgres.ts';
 import { openPostgresFile, openTypedFile, type TypedFile } from './typed-files.ts';
 
 export type SourceFile = (DataFile | PostgresFile) & {
-  /** Equal for files that give the same rows. */
+  /** Identifies the content: files that produce the same rows have the same fingerprint. */
   readonly fingerprint: string;
   readonly origin: readonly OriginColumn[];
 };
@@ -24,7 +24,7 @@ export type InputColumn = NamedColumn & {
   readonly empty?: boolean;
   /** The wider type that some values need, if the table's column may not change. */
   readonly needs?: PrimitiveType;
-  /** Set if the column is not in the file. These come last. */
+  /** Set for a column that the load adds rather than reads from the file. Such columns come last. */
   readonly origin?: OriginColumn;
 };
 
@@ -34,7 +34,10 @@ export type Input = { readonly columns: readonly InputColumn[] } & (
   | { readonly file: SourceFile; readonly typed: TypedFile }
 );
 
-/** The type that a table's column needs for the values of a typed file: its own, unless one would be changed. */
+/**
+ * Returns the type that a table column needs for a typed file's values: its current type, or a wider one if a
+ * value would be altered.
+ */
 const widerFor = async (
   { connection }: DuckSession,
   typed: TypedFile,
@@ -89,7 +92,10 @@ const withOriginColumns = (
   }),
 ];
 
-/** Finds a file's columns. Those that the options know are read as their types, or wider ones. @throws FileError */
+/**
+ * Finds a file's columns. A column known from the options is read as its known type, or a wider one.
+ * @throws FileError
+ */
 export const describeInput = async (
   session: DuckSession,
   file: SourceFile,

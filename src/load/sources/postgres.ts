@@ -62,7 +62,7 @@ const copyQuery = async (
     (await client.query('SELECT $1::regclass::text AS name', [name])).rows[0].name;
   const query =
     'table' in source ? `TABLE ${await tableOf(source.table)}` : source.query.replace(/[;\s]+$/, '');
-  // With a parameter the server accepts one statement only.
+  // The bind parameter makes the server reject anything but a single statement.
   const { fields } = await client.query(`SELECT * FROM (${query}\n) q LIMIT $1`, [0]);
   const aliases = fields.map((_, at) => quoteName(`c${at}`));
   const selected = fields.map(({ dataTypeID }, at) =>
@@ -90,7 +90,7 @@ export const copyFromPostgres = async (scratch: Scratch, source: PostgresSource)
   const stop = (): void => void client?.connection.stream.destroy();
   scratch.signal?.addEventListener('abort', stop);
   try {
-    // Without the pool's check for a writable server: a read replica is a good source.
+    // Skip the pool's check for a writable server, because a read replica is a valid source.
     const { onConnect: _, ...options } = connectionOptions(source.url);
     client = new pg.Client(options).on('error', () => {});
     await client.connect();

@@ -15,11 +15,11 @@ export type TypedFile = {
   }[];
   /** SQL relation with `line` (the row's number) and the columns `c0`, `c1`… */
   readonly relation: string;
-  /** By column: true if the relation has its value as text. */
+  /** For each column, whether the relation holds its values as text. */
   readonly asText: readonly boolean[];
 };
 
-/** Types that Iceberg lacks, by the nearest that it has. */
+/** The closest Iceberg type for each DuckDB type that Iceberg lacks. */
 const nearest: Readonly<Record<string, PrimitiveType>> = {
   UBIGINT: 'decimal(20,0)',
   HUGEINT: 'decimal(38,0)',
@@ -38,7 +38,10 @@ const unreadable =
     );
   };
 
-/** Reads every value of a file that DuckDB reads. Faults in its pages show only then. @throws FileError */
+/**
+ * Reads every value of a file with DuckDB, because corrupt pages are detected only when read.
+ * @throws FileError
+ */
 export const checkTypedFile = async ({ connection }: DuckSession, file: DataFile): Promise<void> => {
   const rows = file.format.relation?.(file.path);
   if (rows === undefined) return;
@@ -78,7 +81,10 @@ export const openTypedFile = async (
   return { columns, relation: `(SELECT ${line} AS line, ${values.join(', ')} FROM ${rows})`, asText: [] };
 };
 
-/** Values stay text here, so that one that the lake cannot hold, such as a `NaN` amount, goes to quarantine. */
+/**
+ * Describes the CSV copy of a PostgreSQL result. Values stay text, so that those the lake cannot store, such
+ * as a `NaN` amount, are quarantined.
+ */
 export const openPostgresFile = async (
   { connection }: DuckSession,
   { path, fields }: PostgresFile,

@@ -46,7 +46,10 @@ export const rejectsOf = async ({ connection }: DuckSession, part: Part): Promis
   return { count: Number(found?.['count']), first: (found?.['first'] ?? []) as Reject[] };
 };
 
-/** A file that mostly does not fit is the wrong file, or is being read the wrong way. @throws ExpectedError */
+/**
+ * Fails the load if too many rows were rejected, which suggests the wrong file or the wrong read options.
+ * @throws ExpectedError
+ */
 export const checkRejects = (
   { maxQuarantined }: LoadRequest,
   files: readonly {
@@ -55,7 +58,7 @@ export const checkRejects = (
     readonly quarantined: number;
     readonly rejects: readonly Reject[];
   }[],
-  /** What to do if a value is of another type. */
+  /** Advice to append to the error if a value has the wrong type. */
   advice = '',
 ): void => {
   const total = files.reduce((sum, { quarantined }) => sum + quarantined, 0);

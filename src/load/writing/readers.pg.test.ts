@@ -20,7 +20,10 @@ const readersOf = async (table: string): Promise<string | undefined> => {
   return (await loadTable(lake, table)).metadata.properties['lastro.readers'];
 };
 
-/** The readers while a load waits inside its commit, which is what a kill at that point leaves behind. */
+/**
+ * Returns the table's readers while a load is blocked inside its commit: the state that a crash there would
+ * leave.
+ */
 const readersDuringCommit = async (table: string, ...args: string[]): Promise<string | undefined> => {
   const { pool } = t.database;
   const holder = await pool.connect();

@@ -1,5 +1,5 @@
-// A commit cannot change a table's readers together with its rows. So a load removes readers before its commit and adds
-// readers after it: wherever it stops, no row is open to anyone who was not meant to read it.
+// A commit cannot change a table's readers atomically with its rows. A load therefore removes readers before
+// its commit and adds them afterwards, so a crash at any point never exposes rows to the wrong readers.
 
 import { isDeepStrictEqual } from 'node:util';
 import { claimTable, commit, declaredReaders, loadTable, type Readers, type Table } from '../../lake/lake.ts';
@@ -7,13 +7,16 @@ import type { Fence } from '../../platform/ledger/leases.ts';
 import { loadKind } from '../journal.ts';
 import type { LoadDeps, LoadRequest } from '../request.ts';
 
-/** Undefined if the table declares none, so that the installation's policies decide. */
+/**
+ * Returns a table's declared readers. Undefined if it declares none, so that the installation's policies
+ * decide.
+ */
 export const readersOf = ({ metadata }: Table): Readers | undefined => {
   const declared = declaredReaders(metadata.properties);
   return declared === 'undeclared' || declared === 'legacy' ? undefined : declared;
 };
 
-/** Readers that are no wider than either. */
+/** Returns the intersection of the current and requested readers. */
 const commonReaders = (current: Readers | undefined, requested: Readers): Readers | undefined => {
   if (requested === 'lake') return current;
   if (current === 'lake') return requested;
@@ -32,7 +35,8 @@ const changeReaders = async (
   const current = readersOf(table);
   const readers = choose(current);
   if (isDeepStrictEqual(readers, current)) return false;
-  // The empty commit holds the lease, so that a run that has lost it cannot undo the readers of a later one.
+  // The empty commit checks the fence, so that a run that lost its lease cannot overwrite the readers set by
+  // a later one.
   await commit(deps, { fence }, [], () =>
     claimTable(deps.lake, table, { owner: loadKind, readers, adopts: () => false }),
   );
@@ -55,6 +59,6 @@ export const applyReaders = async (
   fence: Fence,
 ): Promise<boolean> => readers !== undefined && changeReaders(deps, table, fence, () => readers);
 
-/** As `--readers` takes them. */
+/** Formats readers in the syntax of `--readers`. */
 export const readersText = (readers: Readers): string =>
   typeof readers === 'string' ? readers : `areas:${readers.areas.join(',')}`;

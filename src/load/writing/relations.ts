@@ -17,9 +17,9 @@ export type Part = {
   readonly assumptions?: Assumptions;
   /** The table's columns that the file has. */
   readonly names: readonly string[];
-  /** The rows that fit, with these columns. */
+  /** Relation with the valid rows, with the columns in `names`. */
   readonly rows: string;
-  /** The others, with `line`, `reason`, `message` and `cells`. */
+  /** Relations with the rejected rows, with the columns `line`, `reason`, `message` and `cells`. */
   readonly rejects: readonly string[];
   /** In a load with a key: the key columns of `rows`, which are distinct, in a form that is cheap to read again. */
   readonly keys?: string;
@@ -113,8 +113,9 @@ const readColumns = async (
 };
 
 /**
- * Converts a file to the table's columns. A file without declared types is staged in the session's folder. `zoneOf` is
- * asked for a column whose local times become instants. @throws FileError
+ * Converts a file to the table's columns. A file without declared types is staged in the session's folder.
+ * `zoneOf` is called for each column whose local times become instants.
+ * @throws FileError
  */
 export const partOf = async (
   work: Work,

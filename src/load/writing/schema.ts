@@ -26,7 +26,7 @@ export type Schema = {
 const listed = (names: readonly string[]): string =>
   `${names.slice(0, 10).join(', ')}${names.length > 10 ? ', …' : ''}`;
 
-/** The column that a name means: `DataEmissao` and `DATAEMISSAO` are both `data_emissao`. */
+/** Finds a column by exact or normalised name: `DataEmissao` and `DATAEMISSAO` both match `data_emissao`. */
 export const findColumn = <Column extends { readonly name: string }>(
   columns: readonly Column[],
   name: string,
@@ -34,7 +34,7 @@ export const findColumn = <Column extends { readonly name: string }>(
   columns.find((column) => column.name === name) ??
   columns.find((column) => titleKey(column.name) === titleKey(name));
 
-/** For each column of a file, the table's column that it goes to. No two go to the same. */
+/** Maps each column of a file to a distinct table column, or to undefined if there is none. */
 export const matchColumns = (
   table: readonly NamedColumn[],
   { columns }: Input,
@@ -83,7 +83,10 @@ const existingColumns = (request: LoadRequest, target: Target): Planned[] =>
     );
   });
 
-/** What to say about a column that keeps its type although the file has values for another. @throws ExpectedError */
+/**
+ * Returns a notice for a column that keeps its type although the file's values need another.
+ * @throws ExpectedError
+ */
 const keptTypeNotice = (
   table: string,
   file: string,

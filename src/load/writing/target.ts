@@ -15,16 +15,19 @@ import { readersOf } from './readers.ts';
 
 /** The table before a load. */
 export type Target = {
-  /** Empty if the table is new, or was left without rows by a failed or rolled back load: it then starts afresh. */
+  /**
+   * The table's columns. Empty if the table is new, or if a failed or rolled-back load left it without rows,
+   * so that it starts afresh.
+   */
   readonly columns: readonly NamedColumn[];
   readonly loaded: readonly LoadedFile[];
   /** The recipe that the table has. */
   readonly stored: Recipe;
   /** The recipe that this load starts from. */
   readonly recipe: Recipe;
-  /** No type may change. */
+  /** True if the load may not change any column's type. */
   readonly keepsTypes: boolean;
-  /** Those that the table declares, not those that the load requests. */
+  /** The readers that the table declares, as opposed to those that the load requests. */
   readonly readers: LoadRequest['readers'];
 };
 
@@ -36,7 +39,10 @@ const recipesOf = (
   return { stored, recipe, keepsTypes: recipe.evolve === false && !request.evolve && stored !== emptyRecipe };
 };
 
-/** @throws ExpectedError if the table belongs to another writer */
+/**
+ * Reads the state of a load's target table.
+ * @throws ExpectedError if the table belongs to another writer
+ */
 export const findTarget = async ({ lake, pool }: LoadDeps, request: LoadRequest): Promise<Target> => {
   const table = await findTable(lake, request.table);
   if (!table) return { columns: [], loaded: [], readers: undefined, ...recipesOf(emptyRecipe, request) };

@@ -16,8 +16,8 @@ const union = (relations: readonly string[]): string =>
   `(${relations.map((relation) => `FROM ${relation}`).join(' UNION ALL BY NAME ')})`;
 
 /**
- * For each key, the value of each of these columns in the last source that has both the key and the column. A list keeps
- * a null from being skipped.
+ * Returns SQL that gives, for each key, each column's value from the last source that has both the key and
+ * the column. Values are wrapped in lists because `arg_max` skips nulls.
  */
 const lastValues = (
   sources: readonly Pick<Part, 'rows' | 'names'>[],
@@ -62,7 +62,8 @@ export const upsertChange = async (
   );
   const rows = await count(keys);
   const names = columns.map(({ name }) => name);
-  // Without the table's rows, only a column that one of the files has can keep a value.
+  // With `replace` the table's rows are discarded, so a missing column can take its value only from another
+  // file.
   const lacking = parts.map((part) =>
     names.filter(
       (name) => !part.names.includes(name) && (!replace || parts.some((other) => other.names.includes(name))),

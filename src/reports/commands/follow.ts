@@ -18,7 +18,7 @@ const line = ({ status, progress }: Report): string => {
   return `${bar} ${done.toLocaleString('en-US')} of ${expectedRows.toLocaleString('en-US')} rows`;
 };
 
-/** Shows how far a report is until it has ended or `signal` is aborted, and answers it as it is then. */
+/** Shows a report's progress until it finishes or `signal` aborts, and returns its latest state. */
 export const followReport = async (
   { db }: { db: Db },
   id: string,

@@ -37,13 +37,16 @@ export type NewOptions = {
   json?: boolean;
 };
 
-/** `2026-01-31` is its first instant in São Paulo, where the bank's days begin. */
+/**
+ * Converts a date such as `2026-01-31` to midnight in São Paulo, the bank's time zone. Other text is returned
+ * unchanged.
+ */
 const instantOf = (text: string): string => {
   const day = typedDate(text);
   return day?.length === 10 ? `${day}T00:00:00-03:00` : text;
 };
 
-/** As the API gets it: JSON leaves out what was not given. */
+/** Builds the API request body. The JSON round trip drops undefined options. */
 const bodyOf = (
   kind: string,
   { param, from, to, status, format, separator, bom, flat, utc, deskOrders, unmasked, purpose }: NewOptions,
@@ -136,8 +139,8 @@ export const newCommand = async (context: CliContext, kind: string, options: New
 };
 
 /**
- * Makes the report in this process, unless a worker has it already, and shows how far it is either way. A try that
- * failed for now is made again here too: there may be no worker.
+ * Produces the report in this process, unless a worker already has it, and shows progress either way.
+ * Transient failures are retried here too, because there may be no worker.
  */
 const makeHere = async (context: CliContext, deps: CommandDeps, id: string): Promise<Report> => {
   const { signal, stderr } = context;

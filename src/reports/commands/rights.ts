@@ -7,7 +7,10 @@ import {
   withdrawAsOperator,
 } from '../../platform/http/withdrawals-command.ts';
 
-/** These commands call the right to a customer's orders `client`, where `lastro access` says `document`. */
+/**
+ * Formats a withdrawal. These commands call the right to a customer's orders `client`, whereas `lastro
+ * access` calls it `document`.
+ */
 const viewOf = ({ right, ...withdrawal }: Withdrawal) => ({
   ...withdrawal,
   right: right && { type: right.type === 'document' ? ('client' as const) : right.type, value: right.value },

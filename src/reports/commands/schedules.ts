@@ -14,7 +14,7 @@ type Row = {
   error: string | null;
 };
 
-/** The times that `../schedules.ts` computes in SQL. */
+/** Cron equivalents of the run times that `../schedules.ts` computes in SQL. */
 const crons = { day: '0 6 * * *', week: '0 6 * * 1', month: '0 6 1 * *' };
 
 /** The report schedules of all API clients that have not expired. */

@@ -6,15 +6,15 @@ import type { OutputColumn } from '../rendering/query.ts';
 import type { OutputFile } from './report-file.ts';
 
 /**
- * CSV by RFC 4180: CRLF, quotes doubled, a header. Null is nothing, the empty text is `""`. DuckDB writes it all
- * itself; the header comes as a prefix, because only so can a byte order mark stand before it.
+ * Writes RFC 4180 CSV with DuckDB: CRLF, doubled quotes and a header. Null is an empty field, and an empty
+ * string is `""`. The header is passed as a prefix, the only way to put a byte order mark before it.
  */
 export const writeCsv = async (file: OutputFile, options: ReportOptions): Promise<number> => {
   const separator = options.separator ?? ',';
   const names = file.columns.map(({ name }) => csvField(name, separator)).join(separator);
   const head = `${options.bom ? '\ufeff' : ''}${names}\r\n`;
   if (file.expectedRows === 0) {
-    // With no rows, DuckDB would still write the line end of the last one.
+    // With no rows, DuckDB would still write the final line ending.
     await writeFile(file.path, head);
     return 0;
   }
@@ -38,8 +38,9 @@ const csvField = (text: string, separator: string): string => {
 };
 
 /**
- * A text that a spreadsheet would take for a formula gets an apostrophe before it (OWASP, CSV injection); numbers,
- * dates and JSON can't begin one. A flat member may be a plain negative number: that one stays.
+ * Returns the SQL for a CSV field. Text that a spreadsheet would treat as a formula gets a leading apostrophe
+ * (OWASP, CSV injection). Numbers, dates and JSON cannot start a formula, and a flattened value that is a
+ * plain negative number is left alone.
  */
 const csvValue = ({ name, type }: OutputColumn, options: ReportOptions): string => {
   const value = quoteName(name);
@@ -60,7 +61,10 @@ const csvValue = ({ name, type }: OutputColumn, options: ReportOptions): string 
   }
 };
 
-/** All of these sort before digits or just before `A`: comparing costs a fraction of the pattern, and most texts need no more. */
+/**
+ * Returns a SQL test for text that starts like a formula. A cheap range comparison rules out most values
+ * before the regular expression runs.
+ */
 const formulaLike = (value: string): string =>
   `(${value} < '0' OR ${value} >= '=' AND ${value} < 'A') AND regexp_matches(${value}, '^[=+\\-@\\t\\r\\n]')`;
 
@@ -71,10 +75,11 @@ const neutral = (value: string, condition: string): string =>
 export const fixedOffsetSince = '2019-02-17T02:00:00Z';
 
 /**
- * `2026-01-31T20:59:59.123-03:00`, with the fraction that it has, between quotes where asked; null stays null. The
- * instant is exact, and its date is the one that every other format shows. UTC before 1914, when the offset had seconds.
- * Asking the zone for each instant takes four times as long as writing it, so only older ones are asked for. Put together
- * from date and time: replacing the blank of the timestamp's own text takes twice the time.
+ * Returns SQL that formats a timestamp as `2026-01-31T20:59:59.123-03:00`, optionally quoted; null stays
+ * null. The instant is exact, and the date matches the other formats. Times before 1914, when the offset had
+ * seconds, are in UTC.
+ * A time zone lookup takes four times as long as the formatting, so it is done only before
+ * `fixedOffsetSince`. Concatenating date and time is twice as fast as editing the timestamp's text.
  */
 const isoInstant = (value: string, { timeZone }: ReportOptions, quote = ''): string => {
   const utc = `make_timestamp(epoch_us(${value}))`;
@@ -86,26 +91,26 @@ const isoInstant = (value: string, { timeZone }: ReportOptions, quote = ''): str
   return `CASE WHEN ${value} IS NULL THEN NULL WHEN ${value} >= TIMESTAMPTZ '${fixedOffsetSince}' THEN ${text(behind(3), '-03:00')} ELSE ${old} END`;
 };
 
-/** One object a line. */
+/** Writes NDJSON: one object per line. */
 export const writeNdjson = (file: OutputFile, options: ReportOptions = {}): Promise<number> =>
   writeObjects(file, options, { head: '', between: '\n', tail: '\n' });
 
-/** One array of objects. */
+/** Writes a JSON array of objects. */
 export const writeJson = (file: OutputFile, options: ReportOptions = {}): Promise<number> =>
   writeObjects(file, options, { head: '[\n', between: ',\n', tail: '\n]\n' });
 
 type Frame = { readonly head: string; readonly between: string; readonly tail: string };
 
 /**
- * Objects put together as text, so that JSON columns go in as they are: DuckDB's own JSON writer would parse them and
- * make doubles of their numbers.
+ * Writes JSON objects by string concatenation, so that JSON columns are copied verbatim. DuckDB's JSON writer
+ * would parse them and turn their numbers into doubles.
  */
 const writeObjects = async (file: OutputFile, options: ReportOptions, frame: Frame): Promise<number> => {
   if (file.expectedRows === 0) {
     await writeFile(file.path, frame.head === '' ? '' : '[]\n');
     return 0;
   }
-  // One `concat` instead of a chain of `||`, which copies the line once for each member. It would leave a null out,
+  // A single `concat` avoids a chain of `||`, which copies the line once per member. `concat` skips nulls,
   // but no member is null.
   const members = file.columns.map(
     ({ name, type }, at) =>
@@ -114,7 +119,7 @@ const writeObjects = async (file: OutputFile, options: ReportOptions, frame: Fra
   return copy(file.connection, {
     select: `SELECT concat(${members.join(', ')}, '}') AS line FROM ${file.rows}`,
     path: file.path,
-    // One column without quotes or a delimiter that could occur: the text goes out as it is.
+    // With one column, no quoting and a delimiter that never occurs, DuckDB writes the text verbatim.
     options: [...textOptions(frame), `DELIMITER '\u0001'`, `QUOTE ''`, `ESCAPE ''`],
   });
 };
@@ -125,7 +130,7 @@ const jsonValue = (value: string, type: OutputColumn['type'], options: ReportOpt
     case 'timestamp':
       return some(isoInstant(value, options, '"'));
     case 'integer':
-      // Beyond 2^53 as text, as everywhere: most readers would make a double of it.
+      // Integers beyond 2^53 are written as strings, because most readers would round them to doubles.
       return some(
         `CASE WHEN ${value} BETWEEN -9007199254740991 AND 9007199254740991 THEN CAST(${value} AS VARCHAR) ELSE '"' || ${value} || '"' END`,
       );
@@ -139,14 +144,15 @@ const jsonValue = (value: string, type: OutputColumn['type'], options: ReportOpt
 const textOptions = ({ head, between, tail }: Frame): string[] => [
   'FORMAT csv',
   'HEADER false',
-  // An empty prefix counts as none, and DuckDB takes both or neither: then rows end as it ends them itself.
+  // DuckDB needs both a prefix and a suffix or neither, and treats an empty prefix as absent. Without them,
+  // it ends every row with NEW_LINE.
   ...(head === '' ? [] : [`PREFIX ${quoteText(head)}`, `SUFFIX ${quoteText(tail)}`]),
   `NEW_LINE ${quoteText(between)}`,
 ];
 
 /**
- * Parquet with the columns' own types; JSON is text. Level 1 of zstd: a million orders came out smaller than with
- * DuckDB's own level 3 (40.2 MB instead of 42.1), in two thirds of the time.
+ * Writes Parquet with native column types; JSON is stored as text. With zstd level 1, a million orders were
+ * smaller than with DuckDB's default level 3 (40.2 MB instead of 42.1), in two thirds of the time.
  */
 export const writeParquet = (file: OutputFile): Promise<number> =>
   copy(file.connection, {

@@ -1,24 +1,24 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import type { OutputColumn } from '../rendering/query.ts';
 
-/** What a format writes, and where. */
+/** The input of a format writer: the rows to write and the target path. */
 export type OutputFile = {
   readonly connection: DuckDBConnection;
-  /** What may stand behind FROM: the report's rows, in the order in which they are to be written. */
+  /** A FROM clause that gives the report's rows in output order. */
   readonly rows: string;
   readonly columns: readonly OutputColumn[];
   readonly expectedRows: number;
   readonly path: string;
   readonly signal: AbortSignal;
-  /** To be called with the rows that are written. */
+  /** Progress callback, called with the number of rows written so far. */
   readonly progress: (rows: number) => void;
 };
 
 /**
- * The values of a query's single text column, some thousand at a time.
+ * Streams the values of a query's single text column, a few thousand at a time.
  *
- * A query that fails while its rows are streamed looks like one that is over (@duckdb/node-api 1.5.6), but the failure
- * aborts the transaction around it, and that shows.
+ * In @duckdb/node-api 1.5.6 a stream that fails looks like one that ended. The query therefore runs in a
+ * transaction, which a failure aborts detectably.
  */
 export async function* rowTexts(
   { connection, signal }: Pick<OutputFile, 'connection' | 'signal'>,

@@ -7,17 +7,17 @@ import { ReportTooLargeError } from '../errors.ts';
 import type { OutputColumn } from '../rendering/query.ts';
 import { type OutputFile, rowTexts } from './report-file.ts';
 
-/** Rows of a worksheet without the header (Excel's specifications and limits). */
+/** Maximum rows of a worksheet, excluding the header (Excel's specifications and limits). */
 export const xlsxRowLimit = 1_048_575;
 
-/** UTF-16 code units of a cell (the same). */
+/** Maximum length of an Excel cell, in UTF-16 code units. */
 const cellLimit = 32_767;
 
 /**
- * XLSX with one sheet: a frozen header with a filter, text as text (a cell of this type is never a formula), dates as
- * dates of Brasília, integers as numbers up to the 15 digits that Excel keeps and as text beyond. DuckDB makes the XML
- * of the rows, so that JavaScript only hands it on to the compressor: a million rows need the memory of a few thousand.
- * @throws ReportTooLargeError rather than leave out a row or cut a cell
+ * Writes an XLSX file with one sheet and a frozen, filterable header. Text cells are never formulas, dates
+ * are in Brasília time, and integers beyond Excel's 15 digits become text. DuckDB generates the row XML and
+ * JavaScript only streams it to the compressor, so a million rows need the memory of a few thousand.
+ * @throws ReportTooLargeError instead of dropping a row or truncating a cell
  */
 export const writeXlsx = async (file: OutputFile): Promise<number> => {
   if (file.expectedRows > xlsxRowLimit) {
@@ -42,7 +42,8 @@ export const writeXlsx = async (file: OutputFile): Promise<number> => {
   try {
     await zip(file, Readable.from(sheetXml));
   } catch (error) {
-    // The zip goes on reading after its output has failed, and a second statement on the connection can crash DuckDB.
+    // Stop the generator first: the zip keeps reading after its output fails, and a second statement on the
+    // connection can crash DuckDB.
     await sheetXml.return(undefined);
     file.signal.throwIfAborted();
     await refuseLongCells(file);
@@ -54,19 +55,22 @@ export const writeXlsx = async (file: OutputFile): Promise<number> => {
 const zip = async (file: OutputFile, sheet: Readable): Promise<void> => {
   const archive = new yazl.ZipFile();
   const output = archive.outputStream as Readable;
-  // yazl leaves its output as it is when something fails: the file below it would stay open, and take its space, for ever.
+  // yazl does not close its output on an error, which would leave the file open and its disk space in use.
   for (const part of [archive, sheet]) part.on('error', (error: Error) => void output.destroy(error));
   for (const [path, text] of Object.entries(parts)) archive.addBuffer(Buffer.from(text), path);
-  // Level 1: XML of this kind is a tenth of its size at any level, and the higher ones take three times as long.
+  // Level 1: this XML compresses to a tenth at any level, and higher levels take three times as long.
   archive.addReadStream(sheet, 'xl/worksheets/sheet1.xml', { compressionLevel: 1 });
   archive.end();
   await pipeline(output, createWriteStream(file.path), { signal: file.signal });
 };
 
-/** Stands for the number of the row, which only the stream knows: escaped texts have no such thing. */
+/** Placeholder for the row number, which is known only while streaming. Escaped text can never contain it. */
 const rowNumber = '<n>';
 
-/** What XML 1.0 cannot carry at all, and the beginning of a text that reads like SpreadsheetML's escape of such a character. */
+/**
+ * Matches characters that XML 1.0 forbids, and an underscore that would be read as the start of a
+ * SpreadsheetML `_xHHHH_` escape.
+ */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const unsafe = /[\0-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]|_(?=x[\da-f]{4}_)/gi;
 
@@ -76,14 +80,17 @@ const codeOf = (character: string): string =>
 const rowXml = (columns: readonly OutputColumn[]): string =>
   `'<row r="${rowNumber}">' || ${columns.map((column, at) => cellXml(column, `${columnLetters(at + 1)}${rowNumber}`)).join(' || ')} || '</row>'`;
 
-/** A cell with its address; Excel does without, some readers do not. */
+/**
+ * Returns SQL for a cell's XML. It includes the cell's address, which Excel does not need but some readers
+ * do.
+ */
 const cellXml = ({ name, type }: OutputColumn, address: string): string => {
   const value = quoteName(name);
   const cell = `'<c r="${address}"`;
   switch (type) {
     case 'timestamp': {
-      // Days since 1899-12-30; Excel's date has no zone, the header names it. A hair more than it is, so that readers
-      // who cut the milliseconds instead of rounding them come out right.
+      // Excel dates are days since 1899-12-30, without a zone (the header names it). A tiny offset is added
+      // for readers that truncate milliseconds instead of rounding.
       const local = `epoch_ms(timezone('America/Sao_Paulo', ${value}))`;
       return `CASE WHEN ${value} IS NULL THEN '' ELSE ${cell} s="1"><v>' || CAST(25569.0000000001 + ${local} / 86400000.0 AS DECIMAL(18, 10)) || '</v></c>' END`;
     }
@@ -105,7 +112,10 @@ const utf16Length = (value: string): string =>
 const escaped = (value: string): string =>
   `replace(replace(replace(replace(${value}, '&', '&amp;'), '<', '&lt;'), '>', '&gt;'), chr(13), '&#13;')`;
 
-/** A stream that fails in the engine does not say why: look for the one reason that is not a fault. */
+/**
+ * Throws ReportTooLargeError if a cell exceeds Excel's limit. A failed DuckDB stream gives no reason, so this
+ * checks for the one expected cause.
+ */
 const refuseLongCells = async ({ connection, columns, rows }: OutputFile): Promise<void> => {
   const texts = columns.filter(({ type }) => type !== 'timestamp' && type !== 'integer');
   const lengths = texts.map(({ name, type }) => {

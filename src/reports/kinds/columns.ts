@@ -11,7 +11,10 @@ const ofOrder = (
   more: Pick<KindColumn, 'isKey' | 'onPaper'> = {},
 ): KindColumn => ({ name, title, type, sql: `o.${name}`, ...more });
 
-/** The name in the metadata of a participant, whose place in the order is `place` (SQL, from 1); else the id. */
+/**
+ * Returns SQL for the name in the metadata of the participant at `place` (SQL, 1-based), falling back to the
+ * id.
+ */
 const nameOr = (id: string, place: string): string => {
   const name = `o.metadados_participante, '$[' || (${place} - 1) || '].nome'`;
   return `CASE json_type(${name}) WHEN 'VARCHAR' THEN json_extract_string(${name}) ELSE ${id} END`;
@@ -27,16 +30,16 @@ export const participants = ofOrder('cliente_participante_id', 'Participantes', 
 export const created = ofOrder('data_criacao', 'Criada em', 'timestamp');
 export const status = ofOrder('status_ordem', 'Situação', 'text', {
   isKey: true,
-  // An order that nobody could decide in time was not refused.
+  // Distinguish orders that timed out or were abandoned from those without a quorum.
   onPaper: `CASE WHEN o.status_ordem <> 'falha' THEN coalesce(o.situacao_assinatura, o.status_ordem)
     ELSE CASE json_extract_string(o.metadados_ordem, '$._atributos.motivo_falha')
       WHEN 'undetermined' THEN 'prazo_encerrado' WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END`,
 });
 
-/** What every row of a part of an order begins with. */
+/** The leading columns of reports that have one row per part of an order. */
 export const orderHead: readonly KindColumn[] = [orderId, area, created, status];
 
-/** The place of a row's part in its order, and the participant that it is about; see elements.ts. */
+/** The 1-based position of a row's element within its order; see elements.ts. */
 export const position: KindColumn = { name: 'posicao', title: 'Posição', type: 'integer', sql: 'e.n' };
 export const participant: KindColumn = {
   name: 'cliente_participante_id',
@@ -46,7 +49,7 @@ export const participant: KindColumn = {
   onPaper: nameOr('e.id', 'e.n'),
 };
 
-/** A JSON document: of the row's part, unless said otherwise. */
+/** Defines a JSON column. By default its value is the row's element, `e.item`. */
 export const jsonDocument = (name: string, title: string, sql = 'e.item'): KindColumn => ({
   name,
   title,

@@ -2,7 +2,10 @@ import { quoteText } from '../../platform/duckdb/session.ts';
 import { documentSpellings } from '../../shared/written/document.ts';
 import type { Each, EachContext } from './kind.ts';
 
-/** The elements of a JSON list as a list of JSON; what is no list is one element, null and absent are none. */
+/**
+ * Returns SQL for a JSON array's elements as a list. A non-array value gives one element; null or absent
+ * gives none.
+ */
 const listOf = (json: string): string =>
   `CASE coalesce(json_type(${json}), 'NULL') WHEN 'ARRAY' THEN json_extract(${json}, '$[*]') WHEN 'NULL' THEN [] ELSE [CAST(${json} AS JSON)] END`;
 
@@ -15,7 +18,7 @@ export const eachElement = (column: string) => (): Each => ({
   count: countOf(`o.${column}`),
 });
 
-/** The entry of a participant in a JSON list that runs beside `cliente_participante_id`. */
+/** Returns SQL for a participant's entry in a JSON array that is parallel to `cliente_participante_id`. */
 export const participantEntry = (column: string, place = 'e.n'): string =>
   `json_extract(o.${column}, '$[' || (${place} - 1) || ']')`;
 
@@ -28,7 +31,10 @@ const people = ({ participantId }: EachContext): string => {
     : `list_filter(${all}, lambda person: person.id IN ${spellings(participantId)})`;
 };
 
-/** One row for each participant, or the one that is asked for: `e.n` is the place in the order, `e.id` the client. */
+/**
+ * One row per participant, or only for the requested one. `e.n` is the position in the order, and `e.id` the
+ * client id.
+ */
 export const eachParticipant = (context: EachContext): Each => ({
   list: people(context),
   count:
@@ -37,7 +43,10 @@ export const eachParticipant = (context: EachContext): Each => ({
       : `coalesce(len(list_filter(o.cliente_participante_id, lambda p: p IN ${spellings(context.participantId)})), 0)`,
 });
 
-/** One row for each event of a participant: `e.n`, `e.id` as above, `e.evento` counts from 1, `e.item` is JSON. */
+/**
+ * One row per event of a participant. `e.n` and `e.id` identify the participant, `e.evento` counts from 1,
+ * and `e.item` is the event's JSON.
+ */
 export const eachParticipantEvent = (context: EachContext): Each => {
   const log = participantEntry('logs_eventos_participante', 'person.n');
   const events = `list_transform(${listOf(log)}, lambda x, i: {'n': person.n, 'id': person.id, 'evento': i, 'item': x})`;

@@ -1,48 +1,51 @@
 import type { ParameterName, ReportColumnDescription } from '../contract.ts';
 
 /**
- * A column of a kind. `sql` is over `o`, the order's row in `ordens_arquivadas`, and `e`, the part of it that the
- * row stands for (see `Each`). JSON columns of `o` come prepared: masked where they have to be.
+ * A column of a report kind. `sql` may refer to `o`, the order's row in `ordens_arquivadas`, and `e`, the
+ * element that the row represents (see `Each`). The JSON columns of `o` are already masked if required.
  */
 export type KindColumn = ReportColumnDescription & {
   readonly sql: string;
-  /** A key of the bank's domains (area, status), which names no person: never masked. */
+  /** True for a reference-data key (area, status), which identifies no person and is never masked. */
   readonly isKey?: boolean;
-  /** What a PDF shows instead: names in place of ids, where the order has them. null: a PDF omits the column. */
+  /** SQL that a PDF uses instead of `sql`, such as names instead of ids. Null omits the column from PDFs. */
   readonly onPaper?: string | null;
 };
 
 /** How an order becomes several rows: one for each event, participant… */
 export type Each = {
-  /** A list over `o`; its items are `e`. */
+  /** SQL for a list, over the order `o`. Each item becomes a row, as `e`. */
   readonly list: string;
-  /** How many items, counted in another way: this is what the written rows are compared with. */
+  /** SQL that counts the items independently of `list`, to verify the number of rows written. */
   readonly count: string;
 };
 
-/** What a kind needs to know to make its SQL. */
+/** The request parameters that a report kind needs to build its SQL. */
 export type EachContext = { readonly participantId: string | undefined };
 
-/** `one-of`: of those that are marked so, at least one is needed. */
+/** Whether a report parameter is needed. At least one of the parameters marked `one-of` must be given. */
 export type ParameterNeed = 'required' | 'one-of' | 'optional';
 
 /**
- * A kind of report. To add one: an entry in kinds.ts.
+ * A kind of report. To add one, add an entry to kinds.ts.
  *
- * Every kind takes `from`, `to` and `status`, and holds current and archived orders; areas and clients that the
- * viewer may not see are left out by the query that all kinds share, so a kind cannot forget it.
+ * Every kind accepts `from`, `to` and `status`, and covers current and archived orders. The shared query
+ * filters out the areas and clients that the viewer may not see, so a kind cannot forget to.
  */
 export type ReportKind = {
   readonly name: string;
-  /** In Portuguese: head of the PDF, notices. */
+  /** Portuguese title, for the PDF header and notifications. */
   readonly title: string;
   readonly about: string;
-  /** Final clients ask for their own orders; areas (the bank's products) for the orders of theirs. */
+  /**
+   * Who requests this kind: end clients, for their own orders, or areas (the bank's product teams), for the
+   * area's orders.
+   */
   readonly audience: 'client' | 'area';
   readonly parameters: { readonly [Name in ParameterName]?: ParameterNeed };
-  /** Absent: one row for each order. */
+  /** Expands an order into several rows. If absent, there is one row per order. */
   readonly each?: (context: EachContext) => Each;
-  /** A row for each combination of the columns that are keys; the others add up the orders behind it. */
+  /** Aggregates the orders: one row per combination of the `isKey` columns, with totals in the others. */
   readonly isTotals?: true;
   readonly columns: readonly KindColumn[];
 };

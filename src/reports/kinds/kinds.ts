@@ -21,7 +21,7 @@ import { parameterRules } from './parameters.ts';
 
 const month = `strftime(o.data_criacao AT TIME ZONE 'America/Sao_Paulo', '%Y-%m')`;
 
-/** Every kind of report, in the order in which they are best shown. */
+/** All report kinds, in display order. */
 const kinds: readonly ReportKind[] = [
   {
     name: 'client-orders',
@@ -79,7 +79,7 @@ const kinds: readonly ReportKind[] = [
         name: 'papel',
         title: 'Papel',
         type: 'text',
-        // An attribute that the data model does not name: the archive keeps it there.
+        // The data model has no column for the role, so the archive stores it under `_atributos`.
         sql: `json_extract_string(${participantEntry('metadados_participante')}, '/_atributos/papel')`,
       },
     ],
@@ -158,7 +158,7 @@ const kinds: readonly ReportKind[] = [
     columns: [
       { name: 'mes', title: 'Mês', type: 'text', sql: month, isKey: true },
       area,
-      // Sums of orders have no reasons.
+      // Totals use the plain status, without the failure reasons of single orders.
       { ...status, onPaper: status.sql },
       { name: 'ordens', title: 'Ordens', type: 'integer', sql: 'count(*)' },
       {
@@ -179,13 +179,13 @@ const kinds: readonly ReportKind[] = [
 
 export const findKind = (name: string): ReportKind | undefined => kinds.find((kind) => kind.name === name);
 
-/** The parameters that a kind takes, or those of them that it takes in this way. */
+/** Returns the parameters that a kind accepts, or only those with the given `need`. */
 export const parametersOf = ({ parameters }: ReportKind, need?: ParameterNeed): ParameterName[] =>
   (Object.keys(parameters) as ParameterName[]).filter(
     (name) => need === undefined || parameters[name] === need,
   );
 
-/** What the API's documentation and the command line's help say of each kind. */
+/** Descriptions of the report kinds, for the API and the CLI help. */
 export const reportKinds: z.output<typeof reportKindsSchema>['items'] = kinds.map((kind) => ({
   name: kind.name,
   title: kind.title,

@@ -1,6 +1,7 @@
 import type { KindColumn } from './kind.ts';
 
-// What became of an order. The archive's data model has no columns for this, so they are derived.
+// Fields that describe an order's outcome. They are derived, because the archive's data model has no columns
+// for them.
 
 const reasons = {
   no_representatives: 'Empresa sem representantes para o ato',
@@ -21,11 +22,14 @@ const reasons = {
 const deskSigningState = `CASE WHEN e.status_envelope = 'concluido' THEN coalesce(e.desfecho_assinatura, 'aguardando_assinaturas') END`;
 
 type DerivedField = {
-  /** Its type in DuckDB. */
+  /** The field's DuckDB type. */
   readonly type: string;
-  /** PostgreSQL, over the desk's order `e`. */
+  /** PostgreSQL expression over the desk's order `e`. */
   readonly desk: string;
-  /** DuckDB, over an archived order and its column `needs`; absent: null. */
+  /**
+   * DuckDB expression over an archived order, and the column that it `needs`. If absent, the field is null
+   * for archived orders.
+   */
   readonly archive?: { readonly sql: string; readonly needs: string };
 };
 
@@ -41,7 +45,7 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
   },
   motivo: {
     type: 'VARCHAR',
-    // The area's own words for a withdrawal are internal.
+    // The reason that the area gave for a withdrawal is internal, so a fixed text is shown.
     desk: `CASE e.desfecho_assinatura
       WHEN 'expirada' THEN 'O prazo para assinar terminou'
       WHEN 'retirada' THEN CASE WHEN EXISTS (SELECT FROM outras_decisoes d WHERE d.envelope_id = e.envelope_id AND NOT d.substituida)
@@ -74,7 +78,7 @@ export const derivedFromArchive = Object.entries(derivedFields)
   .map(([name, { type, archive }]) => `CAST(${archive?.sql ?? 'NULL'} AS ${type}) AS ${name}`)
   .join(', ');
 
-/** A PDF shows this in the status column. */
+/** The signing state. PDFs omit this column and show it in the status column. */
 export const signingState: KindColumn = {
   name: 'situacao_assinatura',
   title: 'Assinatura',
@@ -91,7 +95,7 @@ export const amount: KindColumn = {
   sql: 'o.valor_centavos',
 };
 
-/** A PDF shows this in the status column. */
+/** The order's outcome. PDFs omit this column and show it in the status column. */
 export const outcome: KindColumn = {
   ...signingState,
   name: 'resultado',
@@ -101,7 +105,10 @@ export const outcome: KindColumn = {
 
 export const reason: KindColumn = { name: 'motivo', title: 'Motivo', type: 'text', sql: 'o.motivo' };
 
-/** Who signed or, while the order awaits signatures, who is asked. The archive records only participants. */
+/**
+ * The people who signed or, while the order awaits signatures, who are asked to. Null for archived orders,
+ * which record only participants.
+ */
 export const signers: KindColumn = {
   name: 'signatarios',
   title: 'Signatários',

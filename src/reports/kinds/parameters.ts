@@ -4,20 +4,22 @@ import { quoteText } from '../../platform/duckdb/session.ts';
 import { documentSpellings } from '../../shared/written/document.ts';
 import type { ParameterName } from '../contract.ts';
 
-/** What a parameter says about an order's row. All of it holds. */
+/** The conditions that a report parameter puts on an order's row. All of them must hold. */
 export type ParameterCondition = {
-  /** Conditions that also tell which files of the archive cannot matter. */
+  /** Column conditions, which also prune the archive's files. */
   readonly predicate?: Predicate;
-  /** Clients who must have a part in the order. */
+  /** Clients of whom one must be involved in the order. */
   readonly client?: ClientCondition;
-  /** Keys in the archive's lookup: a matching order has one of them. Absent: the lookup does not help. */
+  /**
+   * Keys in the archive's lookup index; a matching order has one of them. Absent if the index cannot help.
+   */
   readonly keys?: readonly OrderKey[];
 };
 
 /** One of these clients takes part in the order, or (`any`) requested it or takes part in it. */
 export type ClientCondition = { readonly part: 'participant' | 'any'; readonly ids: readonly string[] };
 
-/** The condition as SQL of DuckDB. */
+/** Returns a client condition as DuckDB SQL. */
 export const clientSql = ({ part, ids }: ClientCondition): string => {
   const [only] = ids;
   if (ids.length !== 1 || only === undefined) {
@@ -27,7 +29,7 @@ export const clientSql = ({ part, ids }: ClientCondition): string => {
       ? takesPart
       : `(list_contains(${list}, cliente_requisitante_id) OR ${takesPart})`;
   }
-  // The same for one client, and a third faster.
+  // Fast path for a single client, about a third faster.
   const takesPart = `coalesce(list_contains(cliente_participante_id, ${quoteText(only)}), false)`;
   return part === 'participant'
     ? takesPart

@@ -3,16 +3,21 @@ import type { Condition, Predicate } from '../../lake/lake.ts';
 import type { ParameterName, ReportRequest, ReportViewer } from '../contract.ts';
 import { anyOf, type ClientCondition, parameterRules } from '../kinds/parameters.ts';
 
-/** Which orders a report is about. All of it holds; the status is apart, see `latestVersions` in query.ts. */
+/**
+ * The conditions that select a report's orders; all must hold. `status` is applied separately, after
+ * `latestVersions` in query.ts.
+ */
 export type OrderConditions = {
   readonly predicate: Predicate;
   readonly clients: readonly ClientCondition[];
-  /** For the archive's lookup: of each clause, an order has at least one key. */
+  /** Clauses for the archive's lookup index. A matching order has at least one key of each clause. */
   readonly keys: readonly (readonly OrderKey[])[];
   readonly status: string | undefined;
 };
 
-/** The request's conditions and the viewer's limits as one. The only place where rows are chosen. */
+/**
+ * Combines the request's filters with the viewer's restrictions. This is the only place that selects rows.
+ */
 export const orderConditions = (
   { parameters, from, to, status }: ReportRequest,
   { areas, clients }: ReportViewer,

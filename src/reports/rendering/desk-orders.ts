@@ -4,12 +4,12 @@ import { derivedFields } from '../kinds/outcome.ts';
 import type { ClientCondition } from '../kinds/parameters.ts';
 import type { OrderConditions } from './conditions.ts';
 
-/** An order of the desk in the columns of the archive; those that are not asked for are absent. */
+/** A desk order with the archive's column names. Columns that were not requested are absent. */
 export type DeskOrderRow = { readonly ordem_id: string } & Readonly<Record<string, unknown>>;
 
 /**
- * Who takes part: guarantors, then the people who may sign. Known with the decision: before it, an order has its
- * requester only. `n` is the place that the lists of participants share.
+ * SQL for an order's participants: guarantors, then the people who may sign. They are known only once the
+ * order is decided. `n` is the position shared by the parallel participant lists.
  */
 const participants = `
   SELECT documento, papel, nome, email, telefone, row_number() OVER (ORDER BY ordem, parte, documento) AS n FROM (
@@ -22,7 +22,10 @@ const participants = `
     ) todos ORDER BY documento, ordem, parte
   ) cada`;
 
-/** JSON goes as text, so that numbers keep all their digits. Instants are ISO 8601 UTC. */
+/**
+ * SQL for each archive column, over a desk order `e`. JSON is returned as text, so that numbers keep all
+ * their digits. Times are ISO 8601 in UTC.
+ */
 const columns: Readonly<Record<string, string>> = {
   ordem_id: 'e.envelope_id',
   area_id: 'e.area_id',
@@ -66,8 +69,8 @@ const clientClause = ({ part, ids }: ClientCondition): Clause => ({
 const pageRows = 5_000;
 
 /**
- * The orders of the desk that the conditions choose, in pages by their number: each is there once, as it was when its
- * page was read.
+ * Streams the desk's orders that match the conditions, paginated by id. Each order appears once, as of when
+ * its page was read.
  */
 export async function* readDeskOrders(
   db: Pool,
@@ -94,7 +97,7 @@ export async function* readDeskOrders(
   }
 }
 
-/** What the conditions look at again, whatever the kind shows. */
+/** Columns that are always read, because the conditions are applied to them again in DuckDB. */
 const needed = [
   'ordem_id',
   'area_id',

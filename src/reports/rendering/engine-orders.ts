@@ -18,28 +18,29 @@ import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/se
 import type { ClientCondition } from '../kinds/parameters.ts';
 import type { OrderConditions } from './conditions.ts';
 
-/** A condition with the values of its `?`, which never become a part of its text. */
+/** A SQL condition with the values for its `?` placeholders, which are never spliced into the text. */
 export type Clause = { readonly text: string; readonly parameters: readonly string[] };
 
-/** How long an engine may not know a snapshot that was just committed: Glue is told within a minute. */
+/** How long to wait for an engine to see a newly committed snapshot. Glue is updated within a minute. */
 const timeoutMs = 120_000;
 const longestPauseMs = 2_000;
 
 export type EngineOrders = {
-  /** Stands behind FROM and has the columns of `ordens_arquivadas`; null: no order matches. */
+  /** A FROM item with the columns of `ordens_arquivadas`; null if no order matches. */
   readonly relation: string | null;
   readonly files: readonly string[];
   readonly snapshotId: string | null;
 };
 
 /**
- * Has an engine (Trino, Athena) choose the archived orders, and brings them here as a file of the session. It reads the
- * snapshot that our own catalog names, whatever the engine's knows: an order that left the operational store because
- * of a newer one can't be missed. Rows are held against a count of their own.
+ * Selects the archived orders on a remote engine (Trino, Athena) and stages them as a file of the session.
+ * The query pins the snapshot in our own catalog, even if the engine's catalog lags, so a newly archived
+ * order cannot be missed. The row count is verified with a separate query.
  *
- * The chosen orders come as text and are made into rows of the table here, so that nothing depends on how an engine
- * writes a list, an instant or a long number, and all that follows (versions, masks, formats, counts) is one code.
- * @throws QueryError, or what the engine's client fails with; Error where rows are missing
+ * Values are transferred as text and converted here, so nothing depends on how an engine encodes lists,
+ * timestamps or long numbers, and the later steps (versions, masks, formats, counts) are the same for all
+ * engines.
+ * @throws QueryError or the engine client's error; Error if rows are missing
  */
 export const stageEngineOrders = async (
   { engine, session, schema }: { engine: LakeEngine; session: DuckSession; schema: Schema },
@@ -100,7 +101,10 @@ const countRows = async (
   return count;
 };
 
-/** Both engines say the number of a snapshot that they do not know. */
+/**
+ * Retries the query until the engine knows the snapshot. Both engines include an unknown snapshot's id in
+ * their error message.
+ */
 const whenKnown = async <T>(ask: () => Promise<T>, snapshotId: string, signal: AbortSignal): Promise<T> => {
   const until = performance.now() + timeoutMs;
   for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
@@ -114,7 +118,10 @@ const whenKnown = async <T>(ask: () => Promise<T>, snapshotId: string, signal: A
   }
 };
 
-/** Documents are most of an order's bytes; everything else comes in any case, for conditions and versions. */
+/**
+ * Whether a column is always fetched. JSON documents are most of an order's bytes; the other columns are
+ * small, and conditions and version selection need them.
+ */
 const isSmall = ({ name }: Field): boolean => !/^(regras|metadados|notificacoes|logs_eventos)_/.test(name);
 
 const asText = ({ name, type }: Field): string => {
@@ -133,7 +140,9 @@ const fromText = ({ name, type }: Field): string => {
     : `from_json(${column}, '["VARCHAR"]')`;
 };
 
-/** The conditions in the SQL that Trino and Athena share. The viewer's areas and clients are among them. */
+/**
+ * Returns the conditions, including the viewer's areas and clients, as SQL that both Trino and Athena accept.
+ */
 export const orderClause = (
   schema: Schema,
   { predicate, clients }: Pick<OrderConditions, 'predicate' | 'clients'>,
@@ -173,7 +182,7 @@ const conditionClause = (schema: Schema, condition: Condition): Clause => {
 };
 
 const clientClause = ({ part, ids }: ClientCondition): Clause => {
-  // A list with a null in it answers null for what it does not contain.
+  // `contains` returns null instead of false if the list has a null element.
   const each = ids.map(() =>
     [
       ...(part === 'any' ? ['cliente_requisitante_id = ?'] : []),

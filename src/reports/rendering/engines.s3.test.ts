@@ -36,8 +36,8 @@ beforeEach(() => {
 const left = async (): Promise<string[]> =>
   (await Array.fromAsync(fixture.store.list('reports/'))).map(({ key }) => key);
 
-// An engine only chooses the orders; masks and formats come after it, and documents come as any other text does. All of
-// them with each: render.crash.test.ts.
+// An engine only selects the orders; masking and formatting happen afterwards, and JSON travels as plain
+// text. render.crash.test.ts covers every combination.
 for (const [at, [name, open]] of emulatedEngines.entries())
   reportSuite(name, () => onEngine(fixture, open), [
     { formats: ['ndjson'], ...everyType, ...(at === 0 ? {} : { kinds: ['area-orders'] }) },
@@ -80,7 +80,7 @@ const started = () =>
       : [],
   );
 
-// Athena is asked the same until it is known how many rows there are: what only UNLOAD does is below.
+// Both Athena modes behave the same until the row count is known. UNLOAD has its own tests below.
 describe.each(emulatedEngines.slice(0, 2))('a report on %s', (name, open) => {
   let engine: LakeEngine;
   beforeAll(() => {
@@ -89,7 +89,7 @@ describe.each(emulatedEngines.slice(0, 2))('a report on %s', (name, open) => {
   afterAll(() => engine.close());
   const isTrino = name.startsWith('Trino');
 
-  /** What was sent, with the values beside it. */
+  /** Returns the statements sent to the engine, with their parameters. */
   const statements = (): { sql: string; parameters: string[] }[] =>
     isTrino
       ? fixture.trino.requests
@@ -185,7 +185,7 @@ describe('a report on any engine', () => {
     const currentOrders = async function* (): AsyncGenerator<CurrentOrderRow> {
       const created = new Date(first.data_criacao).toISOString();
       yield { ...current, data_criacao: created, hash_versao: 'h', status_ordem: 'pendente', versao: '99' };
-      // A month more is archived after the operational store was read: the engine is asked for this snapshot.
+      // Archive another month after the operational store was read. The engine must query this new snapshot.
       await archiveMore();
     };
     const found = await produce(engine, area, { deps: { currentOrders } });
@@ -199,14 +199,14 @@ describe('a report on any engine', () => {
 });
 
 let year = 2027;
-/** Orders that were not there yet: another month of another seed. */
+/** Archives new orders, for another month and with another seed. */
 const archiveMore = async (): Promise<void> => {
   const options = { count: 10, months: 1, areas: 2, lastMonth: `${year}-01`, seed: year };
   year += 1;
   await makeArchivedOrders({ ...fixture, pool: fixture.database.pool, files: fixture.deps.files }, options);
 };
 
-/** As often as the SDK repeats. */
+/** One failure for each of the SDK's retries. */
 const internal = Array.from({ length: 5 }, () => ({ status: 500, type: 'InternalServerException' }));
 
 describe('Athena', () => {
@@ -218,7 +218,7 @@ describe('Athena', () => {
     const tokens = fixture.athena.calls
       .filter(({ action }) => action === 'StartQueryExecution')
       .map(({ input }) => input.ClientRequestToken);
-    // Three calls with one token are one query.
+    // The three attempts share one idempotency token, so they start one query.
     expect([tokens.length, new Set(tokens).size]).toEqual([4, 2]);
     expect(started().at(-1)?.sql).toMatch(/^UNLOAD \(SELECT .* TO 's3:\/\/desk\/lake\/reports\//s);
     expect(await left()).toEqual([]);

@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => session.close());
 
-/** Pieces that the rules are about, glued together in every way. */
+/** Fragments that the masking rules react to, for random concatenation. */
 const piece = fc.oneof(
   fc.constantFrom(
     '+55',
@@ -58,7 +58,7 @@ const column = async (expression: string, texts: readonly string[]): Promise<unk
     session.connection,
     `SELECT '|' || (${expression}) AS value FROM (VALUES ${values}) t(n, x) ORDER BY n`,
   );
-  // The client drops a byte order mark at the beginning of a text.
+  // Strip the `|` prefix, which stops the client from dropping a leading byte order mark.
   return rows.map((row) => String(row.value).slice(1));
 };
 
@@ -154,7 +154,7 @@ describe('masks in SQL', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(json, { minLength: 30, maxLength: 100 }), async (documents) => {
         const whole = await column(unmarkedJson(preparedJson('x', true), marker), documents);
-        // A marker that no number gets: what is left is what masking alone does, token by token.
+        // Expected: the result of token-by-token masking, with the number markers removed.
         const expected = documents.map((found) =>
           exactJson(found, { masked: true, marker: 'M' }).replaceAll(/"M([0-9.eE+-]+)"/g, '$1'),
         );

@@ -10,15 +10,18 @@ import { maskPhoneFields, maskText, phoneField } from '../../shared/mask.ts';
 
 export type ExactJson = {
   readonly masked: boolean;
-  /** Stands before the digits of a number that became a text. Random, so that no document can contain it. */
+  /**
+   * Prefix for the digits of a number that was turned into a string. It is random, so that no document
+   * contains it.
+   */
   readonly marker: string;
 };
 
 const tokens = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/gs;
 
 /**
- * JSON text with the same values, masked where asked, in which each number that a double would change stands as the
- * text of its digits behind the marker. Names of members are masked too: a map may be keyed by CPF.
+ * Rewrites JSON text so that each number that a double would alter becomes a string of the marker and its
+ * digits, and masks it if requested. Member names are masked too, since a map may be keyed by CPF.
  */
 export const exactJson = (json: string, { masked, marker }: ExactJson): string =>
   (masked ? maskPhoneFields(json) : json).replace(tokens, (token) => {
@@ -56,29 +59,32 @@ export const registerExactJson = (connection: DuckDBConnection, how: ExactJson):
   );
 };
 
-/** JSON text with the marked numbers as numbers again. */
+/** Returns SQL that turns the marked strings in JSON text back into numbers. */
 export const unmarkedJson = (json: string, marker: string): string =>
   `CASE WHEN contains(${json}, '${marker}') THEN regexp_replace(${json}, '"${marker}([0-9.eE+-]+)"', '\\1', 'g') ELSE ${json} END`;
 
-/** A member that was taken out of a document as text: a text or a number, or a list that may have numbers in it. */
+/**
+ * Returns SQL that removes the markers from a member extracted as text: a string, a number, or a list that
+ * may contain numbers.
+ */
 export const unmarkedText = (text: string, marker: string): string =>
   `CASE WHEN starts_with(${text}, '${marker}') THEN substr(${text}, ${marker.length + 1}) ELSE ${unmarkedJson(text, marker)} END`;
 
 /**
- * Where masking JSON text as if it were plain text would go wrong: an escape may hide where a word begins, and a
- * digit run that is not exactly a quoted one may be (part of) a number, which has to stay JSON. So has a decimal that
- * could pass for a phone with its country (5511.98765432).
+ * Matches JSON that cannot be masked as plain text: an escape may hide a word boundary, and a digit run that
+ * is not a whole quoted string may be part of a number, which must stay valid JSON. So must a decimal that
+ * looks like a phone number with its country code (5511.98765432).
  */
 const riskyToMask =
   '\\\\|(?:^|[^"\\w])\\d{11,13}(?:\\W|$)|(?:^|\\W)\\d{11,13}(?:[^"\\w]|$)|\\b55\\d*\\.\\d{4}';
 
-/** Number tokens that DuckDB's JSON functions may write otherwise than they found them (they make doubles of them). */
+/** Matches number tokens that DuckDB's JSON functions may alter by converting them to doubles. */
 const riskyNumber =
   '(?:^|[:\\[,\\s])(?:-?(?:[0-9.]{15}|[0-9]+\\.[0-9]*0(?:[,\\]}\\s]|$)|[0-9.]+[eE]|0\\.000000)|-0(?:[,\\]}\\s]|$))';
 
 /**
- * A JSON column (text) made safe to take apart: masked where asked, and numbers that DuckDB would change replaced by
- * marked texts. Only documents that need it leave the engine for JavaScript.
+ * Returns SQL that prepares a JSON column for extraction: it is masked if requested, and numbers that DuckDB
+ * would alter become marked strings. Only the documents that need it go through JavaScript.
  */
 export const preparedJson = (column: string, masked: boolean): string => {
   const risk = masked ? `${riskyToMask}|${riskyNumber}` : riskyNumber;

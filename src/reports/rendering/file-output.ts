@@ -8,7 +8,10 @@ import { codeOf, messageOf } from '../../shared/errors.ts';
 const taken = (path: string): ExpectedError =>
   new ExpectedError(`${path} already exists; use --force to replace it`);
 
-/** For before the work: what can't be put there need not be fetched. @throws ExpectedError where the name is taken */
+/**
+ * Checks the output path before any work, so that a file that cannot be saved is not fetched.
+ * @throws ExpectedError if the path exists and `force` is not set
+ */
 export const checkFree = async (path: string, force: boolean): Promise<void> => {
   const free = await access(path).then(
     () => false,
@@ -18,9 +21,9 @@ export const checkFree = async (path: string, force: boolean): Promise<void> => 
 };
 
 /**
- * Writes a file under its name only when all of it is there and has the expected hash: to another name beside it,
- * onto the disk, then into place. A file that is there stays, unless it is to be replaced.
- * @throws ExpectedError where the file is there, can't be written, or is not what was expected
+ * Writes a file atomically: to a temporary sibling, which is synced, checked against the expected hash and
+ * moved into place. An existing file is replaced only with `force`.
+ * @throws ExpectedError if the file exists, cannot be written, or has the wrong hash
  */
 export const writeOut = async (
   path: string,
@@ -51,7 +54,7 @@ export const writeOut = async (
         1,
       );
     if (force) await rename(beside, path);
-    // link() refuses a name that is taken, also where it was taken just now.
+    // link() fails if the target exists, even if it was created after the earlier check.
     else await link(beside, path);
     return { bytes };
   } catch (error) {
@@ -62,7 +65,7 @@ export const writeOut = async (
   }
 };
 
-/** The same to standard output, where what arrives is all that can be said. */
+/** Streams a file to standard output, without verifying its hash. */
 export const pipeOut = async (stdout: Writable, body: AsyncIterable<Uint8Array>): Promise<void> => {
   for await (const chunk of body) await write(stdout, chunk);
 };

@@ -3,15 +3,15 @@ import { allRows, quoteText } from '../../platform/duckdb/session.ts';
 import { jsonPointer } from '../../shared/json-pointer.ts';
 import { ReportTooLargeError } from '../errors.ts';
 
-/** A member that some document has: its place, the name of its column, and its heading on paper. */
+/** A flattened JSON member: its column name, its PDF heading and its JSON pointer. */
 export type FlatColumn = { readonly name: string; readonly title: string; readonly pointer: string };
 
 const maxColumns = 200;
 
 /**
- * The columns of a JSON column that is to be flattened: one for each member of the documents that are in the report,
- * however deep; lists stay JSON. Documents that are no objects get one column for the whole.
- * @throws ReportTooLargeError for more members than a table can sensibly have
+ * Returns the columns for flattening a JSON column: one per member found in the report's documents, at any
+ * depth. Arrays stay JSON, and non-object documents get a single column.
+ * @throws ReportTooLargeError if there are more than `maxColumns` members
  */
 export const flatColumns = async (
   connection: DuckDBConnection,
@@ -42,7 +42,10 @@ const leaves = (structure: unknown, path: readonly string[]): (readonly string[]
   return members.length === 0 ? [path] : members.flatMap(([name, inner]) => leaves(inner, [...path, name]));
 };
 
-/** `{"a.b":1}` and `{"a":{"b":1}}` would have one name. Names compare without case in SQL. */
+/**
+ * Makes a column name unique, ignoring case as SQL does. `{"a.b":1}` and `{"a":{"b":1}}` would otherwise
+ * collide.
+ */
 const freeName = (wanted: string, taken: Set<string>): string => {
   let name = wanted;
   for (let n = 2; taken.has(name.toLowerCase()); n++) name = `${wanted} (${n})`;
@@ -50,6 +53,6 @@ const freeName = (wanted: string, taken: Set<string>): string => {
   return name;
 };
 
-/** The member as text; null where a document lacks it. */
+/** Returns SQL for the member as text; null if a document lacks it. */
 export const flatSql = (sql: string, { pointer }: FlatColumn): string =>
   `json_extract_string(${sql}, ${quoteText(pointer === '' ? '$' : pointer)})`;

@@ -21,7 +21,10 @@ export const reportLimits = (config: Config): ReportLimits => ({
   maxSeconds: config.REPORT_MAX_SECONDS,
 });
 
-/** @throws ExpectedError where the engine of reports can't be the one that is set */
+/**
+ * Checks that the settings support REPORT_ENGINE.
+ * @throws ExpectedError if they do not
+ */
 const checkEngine = ({ REPORT_ENGINE, TRINO_URL }: Config, store: Pick<Store, 'url'>): void => {
   if (REPORT_ENGINE === 'trino' && TRINO_URL === undefined)
     throw new ExpectedError('REPORT_ENGINE=trino needs TRINO_URL, for example https://trino.example:8443');
@@ -31,7 +34,10 @@ const checkEngine = ({ REPORT_ENGINE, TRINO_URL }: Config, store: Pick<Store, 'u
     );
 };
 
-/** @throws ExpectedError where the logo can't be read */
+/**
+ * Loads the bank's name and logo.
+ * @throws ExpectedError if the logo cannot be read
+ */
 const openLetterhead = async ({ BANK_NAME: name, BANK_LOGO }: Config): Promise<Letterhead> => {
   if (BANK_LOGO === undefined) return { name };
   try {
@@ -42,8 +48,8 @@ const openLetterhead = async ({ BANK_NAME: name, BANK_LOGO }: Config): Promise<L
 };
 
 /**
- * Makes reports over the configured lake. Nothing of it is opened before the first one.
- * @throws ExpectedError settings that do not go together
+ * Returns a report maker over the configured lake, which is opened lazily for the first report.
+ * @throws ExpectedError if the settings are inconsistent
  */
 export const openReportMaker = ({
   config,

@@ -24,15 +24,15 @@ type RowsInput = {
   readonly request: ReportRequest;
   readonly viewer: ReportViewer;
   readonly conditions: OrderConditions;
-  /** Of `openOrderSource`. */
+  /** The relation from `openOrderSource`. */
   readonly relation: string;
 };
 
 /**
- * Makes the view `report_rows`, masked already, from the source on, and counts its rows.
+ * Creates the view `report_rows`, masked as required, and counts its rows.
  *
- * The count is a query of its own, over the columns that choose orders and the lengths of their lists; the rows come
- * from taking the lists apart. What is written is compared with it.
+ * The count is an independent query over the filter columns and list lengths, whereas the rows come from
+ * unnesting the lists. The number of rows written is later checked against it.
  */
 export const makeRows = async (connection: DuckDBConnection, input: RowsInput) => {
   const { kind, request, viewer, conditions } = input;
@@ -40,9 +40,9 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   const where = [predicateSql(orderSchema, conditions.predicate), ...conditions.clients.map(clientSql)].join(
     ' AND ',
   );
-  // What is looked up by a key is little: it is read once, and only what the kind needs; what tells versions apart is a
-  // third of that, and read only where there are several. What is not looked up would have to be written down first, so
-  // it is read twice, once to count and once to copy.
+  // A lookup by key matches few orders, so they are read once into a table, with only the kind's columns. The
+  // version columns (a third of that size) are added only if an order has several versions. Other results
+  // would be costly to materialise, so a view reads them twice: to count and to copy.
   const isLittle = conditions.keys.length > 0;
   const named = namedFields(kind, request);
   const read = async (fields: readonly string[]): Promise<void> => {
@@ -58,7 +58,7 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   });
 
   const masked = !viewer.unmasked;
-  // Letters only: nothing that a mask could take for a number.
+  // The marker has only letters, so that masking cannot mistake part of it for a number.
   const marker = `${[...randomBytes(20)].map((byte) => String.fromCharCode(97 + (byte % 26))).join('')}:`;
   registerExactJson(connection, { masked, marker });
   const prepared = named.map((name) => (isJson(name) ? `${preparedJson(name, masked)} AS ${name}` : name));
@@ -66,7 +66,7 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   const columns = await outputColumns(connection, parts, kind.columns, request.options.json === 'flat');
   const keys = kind.isTotals ? columns.flatMap(({ from }, at) => (from.isKey ? [at + 1] : [])) : [];
   const values = `SELECT ${columns.map(({ column, sql }) => `${sql} AS ${quoteName(column.name)}`).join(', ')} FROM ${parts}${keys.length > 0 ? ` GROUP BY ${keys.join(', ')}` : ''}`;
-  // One view and not one for each step: DuckDB would plan all steps before it anew for each.
+  // A single view rather than one per step, because DuckDB would replan all earlier steps for each.
   await connection.run(
     `CREATE TEMP VIEW report_rows AS SELECT ${columns.map((each) => `${finished(each, masked, marker)} AS ${quoteName(each.column.name)}`).join(', ')} FROM (SELECT *, ${suspectRow(columns)} AS ${suspect} FROM (${values}))`,
   );
@@ -84,7 +84,7 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
 const eachOf = (kind: ReportKind, { parameters }: ReportRequest): Each | undefined =>
   kind.each?.({ participantId: parameters.participantId });
 
-/** The columns of an order that a kind's SQL names, and what is looked at in every report. */
+/** Returns the order columns that a kind's SQL refers to, plus those in `always`. */
 const namedFields = (
   kind: ReportKind,
   request: ReportRequest,
@@ -97,7 +97,10 @@ const namedFields = (
   );
 };
 
-/** The same, those that derived fields are made of, and those that tell an order's versions apart. */
+/**
+ * Returns the columns that a kind refers to, the sources of its derived fields, and the columns that
+ * distinguish an order's versions.
+ */
 export const neededFields = (kind: ReportKind, request: ReportRequest): string[] =>
   namedFields(kind, request, [
     'ordem_id',
@@ -108,7 +111,7 @@ export const neededFields = (kind: ReportKind, request: ReportRequest): string[]
     ...namedFields(kind, request).flatMap((name) => derivedFields[name]?.archive?.needs ?? []),
   ]);
 
-/** How many rows the orders `o` make that meet a condition, as SQL. */
+/** Returns SQL for the number of report rows that come from the orders `o` matching a condition. */
 const rowsWhere =
   ({ isTotals, columns }: ReportKind, each: Each | undefined) =>
   (condition: string): string => {
@@ -120,12 +123,12 @@ const rowsWhere =
 const isJson = (name: string): boolean => /^(regras|metadados|notificacoes|logs_eventos)_/.test(name);
 
 /**
- * Of each order the latest version, where it has the status asked for, as a relation; and how many rows a report has of them.
+ * Returns a relation with the latest version of each order, filtered by status, and the report's expected row
+ * count.
  *
- * An order may be there more than once: archived, restored and archived again; or archived and not yet removed from
- * the operational store. Looking for repeated ids costs a pass over one column, and only where there are some are
- * their rows compared. The look is at hashes, of 64 bits: two ids that share one cost a comparison in vain, and ids that
- * are the same cannot escape it.
+ * An order may appear more than once: archived, restored and archived again, or archived but not yet removed
+ * from the operational store. One pass over the ids' 64-bit hashes detects duplicates, and versions are
+ * compared only if there are any. A hash collision costs only a needless comparison.
  */
 const chooseOrders = async (
   connection: DuckDBConnection,
@@ -156,9 +159,9 @@ const chooseOrders = async (
 };
 
 /**
- * The desk's own row, which has no hash, is what an order began with: any other one is later. Of these the higher version
- * wins; of the same version, the archived row: it is what was proven. Without versions (an old service wrote none) the
- * current one: it can only have been changed after it was archived.
+ * SQL that picks each order's latest version. The desk's own row, which has no hash, is the oldest. Among the
+ * others the highest version wins, and on a tie the archived row, which was verified. Without versions (an
+ * old service wrote none) the current row wins, since it can only have changed after archiving.
  */
 const latestVersions = `
   SELECT * FROM orders WHERE ordem_id NOT IN (SELECT ordem_id FROM repeated)
@@ -196,7 +199,7 @@ const outputColumns = async (
   return outputs;
 };
 
-/** Whether something in a row may have to be masked. */
+/** Name of the helper column that flags rows that may need masking. */
 const suspect = '"__lastro_suspect"';
 
 const isMasked = ({ column, from }: Output, type: 'text' | 'list'): boolean =>
@@ -208,7 +211,10 @@ const suspectRow = (columns: readonly Output[]): string => {
   return suspectSql({ texts: named('text'), lists: named('list') });
 };
 
-/** A column's value as it goes into files. What came out of JSON was masked with its document. */
+/**
+ * Returns SQL for a column's final value in the file. Values extracted from JSON were already masked with
+ * their document.
+ */
 const finished = (each: Output, masked: boolean, marker: string): string => {
   const { type, name } = each.column;
   const value = quoteName(name);

@@ -25,11 +25,12 @@ afterAll(() => fixture.close());
 
 const suiteFixture = () => ({ deps: fixture.deps, folder: fixture.folder, rows: fixture.orders });
 
-// Every kind in every format, with and without masks: render.crash.test.ts. NDJSON without masks: engines.s3.test.ts.
+// render.crash.test.ts covers every kind and format, with and without masks. engines.s3.test.ts covers
+// unmasked NDJSON.
 reportSuite('files of the lake', async () => suiteFixture(), [
   { formats: ['ndjson'], unmasked: [false] },
   { formats: ['csv', 'parquet', 'xlsx'], ...everyType },
-  // Its objects are those of NDJSON.
+  // JSON has the same objects as NDJSON, so one kind is enough.
   { formats: ['json'], kinds: ['participant-events'], unmasked: [true] },
 ]);
 reportPdfSuite(suiteFixture, ['area-orders', 'participant-events']);
@@ -71,7 +72,7 @@ it.each(['csv', 'pdf'] as const)(
   },
 );
 
-/** Files below a folder that this process has open, also removed ones. Only Linux tells. */
+/** Lists the files under a folder that this process has open, including deleted ones. Works only on Linux. */
 const openFiles = async (folder: string): Promise<string[]> => {
   const all = await readdir('/proc/self/fd').catch(() => []);
   const paths = await Promise.all(all.map((fd) => readlink(`/proc/self/fd/${fd}`).catch(() => '')));
@@ -204,7 +205,7 @@ describe('a report', () => {
       ...change,
     });
     const staged = [
-      // The same version: the archived row stays. A newer one: the current row. New: counted.
+      // With equal versions the archived row wins, a newer current row replaces it, and a new order is added.
       current(first, { status_ordem: 'pendente' }),
       current(second, { status_ordem: 'pendente', versao: '99' }),
       current(third, { ordem_id: 'ord_new', status_ordem: 'em_assinatura' }),
@@ -320,7 +321,7 @@ describe('a report', () => {
     await expect(
       produceReport({ ...fixture.deps, currentOrders: failing }, input, { folder, signal }),
     ).rejects.toThrow('DynamoDB is away');
-    // Parquet is written as CSV is.
+    // Parquet is omitted because it is written the same way as CSV.
     for (const format of ['csv', 'xlsx', 'pdf'] as const) {
       const stop = new AbortController();
       const progress = () => stop.abort(new Error('cancelled'));

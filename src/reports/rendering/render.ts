@@ -39,14 +39,14 @@ export const contentTypes: { readonly [Format in ReportFormat]: string } = {
   pdf: 'application/pdf',
 };
 
-/** Rows up to which a file comes sorted: a million rows would be sorted with the memory of a million rows. */
+/** Maximum row count for which a file is sorted. Sorting more would need memory proportional to the rows. */
 const sortedRows = 100_000;
 
 /**
- * Makes one complete file, or none. The rows that were written are compared with a count of their own; the file has
- * its final name only after that.
- * @throws ReportDeniedError; ReportTooLargeError where the format cannot hold it; ExpectedError where rows are missing; the
- * signal's reason; what the lake or the operational store fails with
+ * Produces a complete report file, or none. The file gets its final name only after the rows written match an
+ * independent count.
+ * @throws ReportDeniedError; ReportTooLargeError if it exceeds the format's limits; ExpectedError if rows are
+ * missing; the signal's reason; errors of the lake or the operational store
  */
 export const produceReport = async (
   deps: ProduceDeps,
@@ -125,7 +125,8 @@ export const produceReport = async (
     throw error;
   } finally {
     stop();
-    // A statement that was given up may still be at work, and closing DuckDB under it can end the process: this one waits for it.
+    // This query waits for any abandoned statement to finish, because closing DuckDB during one can crash the
+    // process.
     await session.connection.run('SELECT 1').catch(() => {});
     await session.close();
     release?.();
@@ -133,7 +134,7 @@ export const produceReport = async (
   }
 };
 
-/** A kind with what people read in place of ids. */
+/** Returns the PDF variant of a report kind, with display values instead of ids. */
 const onPaper = (kind: ReportKind): ReportKind => ({
   ...kind,
   columns: kind.columns
@@ -141,7 +142,10 @@ const onPaper = (kind: ReportKind): ReportKind => ({
     .map((column) => ({ ...column, sql: column.onPaper ?? column.sql })),
 });
 
-/** Only a PDF has names of areas and companies: other files are for machines, and keep the keys. */
+/**
+ * Loads the display names of areas and companies, for PDFs only. Other formats are machine-read and keep the
+ * ids.
+ */
 const readNames = async (
   desk: ProduceDeps['desk'],
   { format }: ProduceInput['request'],
@@ -188,7 +192,7 @@ const write = async (
   }
 };
 
-/** What was asked for, in words. */
+/** Describes the request's filters, for the PDF header. */
 const headLines = (
   { parameters, from, to, status }: ProduceInput['request'],
   { unmasked }: ProduceInput['viewer'],
@@ -217,9 +221,9 @@ const headLines = (
 type Hashed = Pick<ProducedReport, 'bytes' | 'sha256'>;
 
 /**
- * Writes and hashes at the same time: every format is written from its beginning to its end, and what a format might
- * go back for would show when the file is stored, where it is hashed again. Ends when both have ended, also by a failure:
- * the engine must not be closed under one that still writes.
+ * Hashes the file while it is being written. All formats write sequentially; a rewrite of earlier bytes would
+ * be caught when the upload hashes it again. Waits for both tasks even on failure, because DuckDB must not be
+ * closed during a write.
  */
 const writeHashed = async (
   path: string,
@@ -235,16 +239,19 @@ const writeHashed = async (
   return { ...hashed.value, rows: rows.value };
 };
 
-/** Not synced to the disk: nobody reads this file after a crash. Only what the store has can be downloaded. */
+/**
+ * Hashes a file as it grows, until `written` aborts. The file is not synced, because only the store's copy is
+ * used after a crash.
+ */
 const hashGrowing = async (path: string, written: AbortSignal): Promise<Hashed> => {
   const hash = createHash('sha256');
-  // One buffer for the whole file: a stream takes new memory for each piece, and twice the time.
+  // Reuse one buffer: a stream allocates for each chunk and takes twice as long.
   const buffer = Buffer.allocUnsafe(1024 * 1024);
   let handle: FileHandle | undefined;
   let bytes = 0;
   try {
     for (;;) {
-      // Asked before reading: what is there after that is all there is.
+      // Check before reading: if the writer had already finished, an empty read means the end of the file.
       const isLast = written.aborted;
       handle ??= await openExisting(path);
       const { bytesRead } = (await handle?.read(buffer, 0, buffer.length, bytes)) ?? { bytesRead: 0 };
@@ -265,7 +272,7 @@ const openExisting = (path: string): Promise<FileHandle | undefined> =>
     throw error;
   });
 
-/** While DuckDB copies by itself, its own estimate is the progress. */
+/** Reports DuckDB's own progress estimate while it runs a COPY. */
 const watchProgress = ({ connection, expectedRows, progress }: OutputFile): NodeJS.Timeout =>
   setInterval(() => {
     const { percentage } = connection.progress;

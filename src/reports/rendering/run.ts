@@ -45,22 +45,25 @@ export type RunDeps = EndingDeps & {
   readonly clock: () => Date;
   readonly log: Log;
   readonly limits: Pick<ReportLimits, 'runningPerClient' | 'retentionHours' | 'maxSeconds'>;
-  /** Names this process to the people on call. */
+  /** Identifies this process as the lease holder, for on-call staff. */
   readonly holder: string;
-  /** This process's own folder; removed by others when it is dead. */
+  /** Returns this process's work folder, which other processes remove if it dies. */
   readonly workFolder: () => Promise<string>;
-  /** Told each named point, for tests that cut the work off there. */
+  /** Called at each failpoint, so that tests can interrupt the work there. */
   readonly reached?: (point: string) => void | Promise<void>;
-  /** Default: `leaseSeconds`. */
+  /** Lease duration in ms. Default: `leaseSeconds`. */
   readonly leaseMs?: number;
 };
 
 const maxAttempts = 3;
 
-/** The claim was lost: cancelled, or taken over after a long silence. Nothing may be written any more. */
+/**
+ * The report was cancelled, or another worker took it over after the lease expired. Nothing more may be
+ * written.
+ */
 class ClaimLost extends ExpectedError {}
 
-/** Another try can't help. */
+/** A report failure that must not be retried. */
 class FinalFailure extends ExpectedError {
   readonly failure: ReportFailure;
 
@@ -71,15 +74,16 @@ class FinalFailure extends ExpectedError {
 }
 
 /**
- * Makes the report whose turn it is (or the one named), from claim to commit. Answers its id; null where none was free.
- * It never throws for the report's own failure: that is in its row. A claim whose process died is taken over when its
- * lease has run out; what that process staged or uploaded is never read, and is removed by the cleaners.
+ * Claims, generates and commits the next report in fair order, or the named one. Returns its id, or null if
+ * none was available. A report's own failure is recorded in its row, not thrown. A dead process's claim is
+ * taken over when its lease expires; housekeeping removes its leftovers.
  *
- * Each execution is a run like those of other long work: its lease, progress, log and cancelling are theirs
- * (platform/jobs/runs.ts). A report's own are three things. Whose turn it is, chosen and claimed in one transaction:
- * a job that named its report would let a client with a thousand of them delay all others. The count of tries: a
- * turn's tries, which the job system counts, may each have been for another report. And the work itself is done here,
- * not in a process of its own: most reports take less time than a process needs to start.
+ * Each execution is a run, with the usual lease, progress, log and cancellation (platform/jobs/runs.ts).
+ * Reports differ in three ways:
+ * - Jobs do not name a report; it is picked and claimed in one transaction, so a client with a thousand
+ *   reports cannot delay the others.
+ * - Attempts are counted per report, because each retry of a job may pick a different one.
+ * - The work runs in this process, because most reports take less time than starting another.
  */
 export const runReport = async (
   deps: RunDeps,
@@ -157,7 +161,11 @@ const makeReport = async (deps: RunDeps, report: Report, run: LeasedRun): Promis
   await deps.reached?.('report-cleaned');
 };
 
-/** @throws FinalFailure after too many; RunCancelledError where the try before ended before it heard of that */
+/**
+ * Checks whether a retry may proceed.
+ * @throws FinalFailure after too many attempts; RunCancelledError if the previous attempt was cancelled but
+ * ended before noticing
+ */
 const checkTries = async ({ db }: RunDeps, report: Report, run: LeasedRun): Promise<void> => {
   run.note(`attempt ${report.attempts} of ${maxAttempts}`);
   const { rows } = await db.query<{ run_id: string; cancelled_by: string | null }>(
@@ -172,10 +180,13 @@ const checkTries = async ({ db }: RunDeps, report: Report, run: LeasedRun): Prom
     );
 };
 
-/** @throws ReportDeniedError where a right was withdrawn since the request, or the rules have changed */
+/**
+ * Rechecks the requester's rights before generating.
+ * @throws ReportDeniedError if a right was withdrawn or the rules changed since the request
+ */
 const checkRights = async ({ db }: RunDeps, report: Report): Promise<void> => {
   const held = withoutWithdrawnRights(report.viewer, report, await readWithdrawals(db));
-  // Made with what is left, the file would be silently shorter than what was asked for.
+  // With only the remaining rights, the file would silently lack rows that were requested.
   if (!mayAccessFile(held, report.viewer))
     throw new ReportDeniedError('A required permission was revoked after the report was requested.');
   const mayStillAsk = held.scopes.includes('reports:write') || held.scopes.includes('admin');
@@ -185,8 +196,8 @@ const checkRights = async ({ db }: RunDeps, report: Report): Promise<void> => {
 };
 
 /**
- * Puts the file whole under a key of this execution alone, which nothing points to before the commit. What is sent is
- * hashed on its way: a disk that gives other bytes than were written makes no report.
+ * Uploads the file under a key unique to this execution, which stays unreferenced until the commit. The bytes
+ * are hashed again during the upload, so disk corruption fails the report.
  */
 const upload = async (
   { store }: RunDeps,
@@ -228,8 +239,8 @@ const commit = async (deps: RunDeps, report: Report, file: ReportFile, run: Leas
     if (done) await run.finish(tx, { counts: { rows: file.rows, bytes: file.bytes } });
     return done;
   }).catch(async (error: unknown) => {
-    // The answer of a commit may be lost after it was done: the row knows. Unknown is not undone: the object stays
-    // for the cleaner, which removes it only when no row can ever name it.
+    // The commit may have succeeded with its response lost, so check the row. If the outcome is unknown, keep
+    // the object: housekeeping removes it only once no row can refer to it.
     const now = await findReport(deps.db, null, report.id);
     if (now.status === 'completed' && now.file?.key === file.key) return now;
     throw error;
@@ -242,8 +253,8 @@ const commit = async (deps: RunDeps, report: Report, file: ReportFile, run: Leas
 };
 
 /**
- * What follows from a failure: an end where another try can't help, else another try after a pause. While the lease is
- * still held, or another process could take the report for one whose process died.
+ * Handles a failed execution: ends the report if a retry cannot help, otherwise requeues it with backoff. It
+ * must run while the lease is held, or another process could treat the report as abandoned.
  */
 const settle = async (
   deps: RunDeps,
@@ -255,7 +266,7 @@ const settle = async (
   const fields = { reportId: report.id, attempt: report.attempts };
   if (error instanceof ClaimLost || error instanceof FenceLostError)
     return log.info({ ...fields, why: error.message }, 'report released by this process');
-  // This process is asked to end: the report goes back to the queue, untried.
+  // On shutdown, requeue the report without counting the attempt.
   if (stopping.aborted && error === stopping.reason)
     return retryLater(deps, report, { afterSeconds: 0, counts: false });
   if (error instanceof RunCancelledError)
@@ -283,7 +294,7 @@ const finalFailure = (report: Report, error: unknown): ReportFailure | null => {
   };
 };
 
-/** An error's words may quote what was asked for. */
+/** Masks personal data in an error for logging, because its message may quote the request. */
 const maskedError = (error: unknown): { message: string; stack?: string } =>
   error instanceof Error
     ? { message: maskText(error.message), ...(error.stack ? { stack: maskText(error.stack) } : {}) }

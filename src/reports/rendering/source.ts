@@ -34,7 +34,7 @@ const derivedTypes = Object.fromEntries(
   Object.entries(derivedFields).map(([name, { type }]) => [name, type]),
 );
 
-/** All orders that may matter, as something that may stand behind FROM; rows are not filtered yet. */
+/** The candidate orders of a report, as a FROM item. Rows are not filtered yet. */
 export type OrderSource = {
   readonly relation: string;
   /** Files that the relation reads. */
@@ -51,7 +51,7 @@ export type SourceInput = {
   readonly viewer: ReportViewer;
   readonly conditions: OrderConditions;
   readonly withoutDesk?: boolean | undefined;
-  /** Names of the columns that the report needs, beside those that choose orders. */
+  /** The columns that the report needs, in addition to the filter columns. */
   readonly fields: readonly string[];
   /** Prefix of the lake's store for objects of this execution alone. */
   readonly scratch?: string | undefined;
@@ -59,9 +59,9 @@ export type SourceInput = {
 };
 
 /**
- * Reads current orders first and then opens the newest snapshot of the archive: an order that is removed from the
- * operational store in between was archived before, so it is seen at least once; the other way round it could be
- * missed in both. The desk keeps its own.
+ * Opens all sources of orders. Current orders are read before the archive's newest snapshot: an order that
+ * leaves the operational store in between is already archived, so it is seen at least once. In the reverse
+ * order it could be missed in both. Orders never leave the desk this way.
  */
 export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Promise<OrderSource> => {
   const { session, desk, currentOrders } = deps;
@@ -107,10 +107,10 @@ export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Pro
   };
 };
 
-/** Archived orders alone; `relation` is null where there can be none. */
+/** The archived orders only. `relation` is null if none can match. */
 type ArchiveSource = Omit<OrderSource, 'relation' | 'coverage'> & { readonly relation: string | null };
 
-/** The files of the archive that may matter, for DuckDB in this process. */
+/** Opens the archive's candidate files for in-process DuckDB. */
 const openHere = async (deps: SourceDeps, input: SourceInput): Promise<ArchiveSource> => {
   const plan = await planArchive(deps, input);
   const locations = plan ? scanLocations(plan) : [];
@@ -123,7 +123,7 @@ const openHere = async (deps: SourceDeps, input: SourceInput): Promise<ArchiveSo
   };
 };
 
-/** What another engine has chosen, staged in the session's folder. */
+/** Selects the archived orders on a remote engine and stages them in the session's folder. */
 const openOnEngine = async (
   { lake, session, engine }: SourceDeps & { engine: LakeEngine },
   { conditions, fields, scratch, signal }: SourceInput,

@@ -4,7 +4,10 @@ import { readBySchema } from '../../platform/http/violations.ts';
 import type { ReportRequest } from '../contract.ts';
 import { parseReportRequest } from './parse.ts';
 
-/** Why personal data is asked for (LGPD, art. 6, I and art. 37): kept with the report and in the audit trail. */
+/**
+ * The purpose of a request for personal data (LGPD, art. 6, I and art. 37). It is stored with the report and
+ * in the audit trail.
+ */
 export const purposeSchema = z
   .string()
   .trim()
@@ -15,7 +18,7 @@ export const purposeSchema = z
   .refine((text) => text.isWellFormed(), 'expected well-formed Unicode')
   .describe('Why the data is needed. Kept in the audit trail.');
 
-/** What a request has beside the report itself. */
+/** The request fields other than the report's definition: purpose, masking and notifications. */
 export const deliveryFields = {
   purpose: purposeSchema,
   unmasked: z
@@ -44,15 +47,15 @@ const delivery = z.object(deliveryFields);
 export type ReportBody = z.output<typeof delivery> & { readonly request: ReportRequest };
 
 export type BodyDeps = {
-  /** What is wrong with a callback address that no webhook could go to. */
+  /** Returns the reason why a callback URL cannot receive webhooks, or undefined if it can. */
   readonly callbackProblem?: ((url: string) => string | undefined) | undefined;
   /** Whether this installation sends e-mail. */
   readonly sendsMail: boolean;
 };
 
 /**
- * Reads the body of a request for a report.
- * @throws Problem `validation-failed` with everything that is wrong with it
+ * Parses the body of a report request.
+ * @throws Problem `validation-failed` with all violations
  */
 export const parseReportBody = ({ callbackProblem, sendsMail }: BodyDeps, body: unknown): ReportBody => {
   if (typeof body !== 'object' || body === null || Array.isArray(body))

@@ -13,7 +13,7 @@ import { type Claim, enqueueReportJob, fenceOf, hasQueued } from './queue.ts';
 
 export type EndingDeps = {
   readonly jobs: Pick<Jobs, 'enqueue'>;
-  /** Where clients reach the API: `https://desk.example`, without a slash at its end. */
+  /** The API's public URL, such as `https://desk.example`, without a trailing slash. */
   readonly publicUrl: string;
 };
 
@@ -28,9 +28,9 @@ const endSql = `
   WHERE relatorio_id = $1 AND execucao = $2 AND status_relatorio IN ('na_fila', 'em_andamento') RETURNING ${reportColumns}`;
 
 /**
- * The commit point of a report. Its file becomes downloadable here or never; with it come the audit row, the webhook,
- * the e-mail, the portal's notice and the next turn of a client that was at its limit.
- * null: it was cancelled, or another execution has it; then nothing is written.
+ * Finishes a report; this is its commit point. One transaction makes the file downloadable and adds the audit
+ * row, the notifications, and a job for the client's next queued report. Returns null, leaving the report
+ * unchanged, if it was cancelled or another execution has claimed it.
  */
 export const endReport = async (
   deps: EndingDeps,
@@ -74,13 +74,13 @@ export type Cancelling = {
   readonly at: Date;
   readonly by: string;
   readonly requestId?: string | undefined;
-  /** Default: that of the report. */
+  /** The purpose to audit. Default: the report's own. */
   readonly purpose?: string | undefined;
 };
 
 /**
- * Cancels a report that has not ended, with its run: whoever makes it can't commit any more, and hears of it within
- * seconds. One that has ended stays as it is.
+ * Cancels an unfinished report and its run. Its worker can no longer commit, and notices within seconds. A
+ * finished report is left unchanged.
  */
 export const cancelOpen = async (
   { jobs }: Pick<EndingDeps, 'jobs'>,
@@ -109,7 +109,10 @@ export const cancelOpen = async (
   if (await hasQueued(tx, report)) await enqueueReportJob(jobs, tx);
 };
 
-/** Plans what tells of an end: a webhook, an e-mail. Neither carries the data; the link needs the reader's rights. */
+/**
+ * Queues the webhook and e-mail for a finished report. Neither contains the data, and their links require
+ * authorization.
+ */
 export const notifyEnd = async (
   { jobs, publicUrl }: EndingDeps,
   tx: Tx,
@@ -136,7 +139,7 @@ export const notifyEnd = async (
     });
     await postMessage({ jobs }, tx, { id, type, orderKey: report.id, areaId: null, body, at, callbackUrl });
   }
-  // People follow it with a browser: the portal lets them sign in, the API would only refuse them.
+  // E-mails link to the portal, where a person can sign in; the API would only reject a browser.
   const page = `${publicUrl}/portal/relatorios/${report.id}`;
   if (email !== undefined) await planMail(jobs, tx, { to: email, ...mailOf(report, page) }, at);
 };

@@ -2,29 +2,31 @@ import { callerKey, type Principal } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 
-/** What one client, or one person at the portal, may ask for, and how long things live. */
+/** Report quotas per client or portal user, and the lifetimes of files and links. */
 export type ReportLimits = {
-  /** Made at the same time; more wait in the queue. */
+  /** Maximum number of reports generated at once per client; others wait in the queue. */
   readonly runningPerClient: number;
-  /** Waiting and made at the same time; more are refused. */
+  /** Maximum number of queued or running reports per client; further requests are rejected. */
   readonly openPerClient: number;
-  /** Asked for in one day of São Paulo; reused files do not count. */
+  /**
+   * Maximum number of requests per client per day (São Paulo time). Requests that reuse a file do not count.
+   */
   readonly dailyPerClient: number;
   readonly retentionHours: number;
   readonly linkSeconds: number;
-  /** How old a finished file may be to answer the same request again; 0: never. */
+  /** Maximum age, in seconds, of a file that is reused for an identical request. 0 disables reuse. */
   readonly reuseSeconds: number;
   readonly maxSeconds: number;
 };
 
 const zone = 'America/Sao_Paulo';
 
-/** Whose reports are counted together: a client's, and of people at the portal each one's own. */
+/** The owner that limits apply to: an API client, or each individual user of the portal. */
 export type Owner = Pick<Principal, 'clientId' | 'subject'>;
 
 /**
- * Serialises the requests of one who asks until the transaction ends, so that two at once can't both be the last that
- * fits.
+ * Serialises one owner's requests until the transaction ends, so that concurrent requests cannot exceed a
+ * limit.
  */
 export const lockOwner = async (tx: Tx, owner: Owner): Promise<void> => {
   await tx.query(`SELECT pg_advisory_xact_lock(hashtextextended('relatorios ' || $1, 6))`, [
@@ -32,7 +34,10 @@ export const lockOwner = async (tx: Tx, owner: Owner): Promise<void> => {
   ]);
 };
 
-/** @throws Problem `report-limit`, with which limit it is and when to try again */
+/**
+ * Checks the owner's daily and open-report limits.
+ * @throws Problem `report-limit`, naming the limit and when to retry
+ */
 export const checkLimits = async (
   tx: Tx,
   { openPerClient, dailyPerClient }: Pick<ReportLimits, 'openPerClient' | 'dailyPerClient'>,

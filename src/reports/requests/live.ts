@@ -1,10 +1,10 @@
 import { type LiveTopic, writtenSinceSql } from '../../platform/http/live.ts';
 import { statusSql } from '../report.ts';
 
-/** Of older ones nobody waits for anything. */
+/** Number of most recent reports to watch. Nobody is waiting for older ones. */
 const newest = 50;
 
-/** The caller's own reports, when their state changes. */
+/** Live-update topic for status changes of the caller's own reports. */
 export const liveReports: LiveTopic = {
   scope: 'reports:read',
   changes: async (db, { clientId, subject }, { snapshot }) => {

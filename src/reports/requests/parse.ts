@@ -14,7 +14,8 @@ const id = z
   .string()
   .min(1)
   .max(200)
-  // No id has one; a line end that came along from a file would find nothing, and look like an answer.
+  // Ids never contain control characters. A line ending pasted from a file would match nothing and give a
+  // misleading empty report.
   .refine(
     (text) => !/\p{Cc}/u.test(text),
     'expected text without control characters, such as line breaks or tabs',
@@ -24,7 +25,9 @@ const id = z
 /** Orders store a CPF or CNPJ without punctuation. */
 const clientId = id.overwrite((text) => readDocument(text) ?? text);
 
-/** The body of `POST /v1/reports`, but for what is of the delivery. Which parameters a kind takes is checked after. */
+/**
+ * The body of `POST /v1/reports`, without the delivery fields. Each kind's parameters are checked separately.
+ */
 export const reportRequestSchema = z.strictObject({
   kind: z.enum(reportKinds.map(({ name }) => name)),
   parameters: z
@@ -68,10 +71,10 @@ export type ParsedReportRequest =
   | { readonly request: ReportRequest; readonly violations: readonly [] }
   | { readonly request: null; readonly violations: readonly FieldViolation[] };
 
-/** Reads a request. All that is wrong with it is told at once, each with its JSON pointer. */
+/** Parses a report request. Returns all violations at once, each with its JSON pointer. */
 export const parseReportRequest = (input: unknown): ParsedReportRequest => {
   const read = readBySchema(reportRequestSchema, input);
-  // What the kind needs can be said although something else is wrong.
+  // Check the kind's parameters even if the schema found other violations.
   const violations = [...read.violations, ...kindViolations(input)];
   return read.data && violations.length === 0
     ? { request: read.data, violations: [] }

@@ -7,20 +7,20 @@ import { type Report, reportColumns, reportKind } from '../report.ts';
 import type { Owner, ReportLimits } from './limits.ts';
 
 /**
- * A job is a turn, not a report: who takes it makes the report whose turn it is. So the queue's order is the fair
- * one whatever order the jobs come in, and a lost or doubled job costs a look at the table.
+ * The report queue. A job does not name a report: the worker picks the next one in fair order. Fairness
+ * therefore does not depend on job order, and a lost or duplicate job costs only a table lookup.
  */
 export const reportQueue: Queue<object> = {
   name: reportKind,
   retryLimit: 10,
   retryDelaySeconds: 2,
   retryDelayMaxSeconds: 60,
-  // Longer than a report may take (REPORT_MAX_SECONDS has this as its upper bound).
+  // Longer than any report may take: this is the upper bound of REPORT_MAX_SECONDS.
   expireInSeconds: 6 * 3_600,
   urgent: true,
 };
 
-/** How long a process that died keeps its report from the others. */
+/** Duration of a report's lease, which is how long a dead process blocks others from taking it over. */
 export const leaseSeconds = 20;
 
 const pickLock = 5_278_000_061;
@@ -34,21 +34,21 @@ export const enqueueReportJob = (
 
 export type Claim = Pick<Report, 'id' | 'execution'>;
 
-/** What a report is claimed by. Its token is the report's execution. */
+/** Returns the fence of a report's claim. Its token is the report's execution number. */
 export const fenceOf = ({ id, execution }: Claim): Fence => ({
   name: runLease(reportKind, id),
   token: BigInt(execution),
 });
 
-/** Reports that a living process makes. */
+/** SQL for the running reports whose lease is still held. */
 export const runningReportsSql = `
   SELECT relatorio_id, cliente_id, solicitante FROM relatorios
   JOIN leases ON name = ('${runLease(reportKind, '')}' || relatorio_id) COLLATE "default"
   WHERE status_relatorio = 'em_andamento' AND holder IS NOT NULL AND expires_at > clock_timestamp()`;
 
-// Of the clients (and people at the portal) that have something to be made and are below their share, the one with the
-// fewest in the making, among these the one whose last turn is longest ago; of its reports the oldest. One that is being
-// made, and by nobody, is of a process that died.
+// Picks the next report. Among owners with pending work who are below their limit, it prefers the one with
+// the fewest running reports, then the one served longest ago, and takes their oldest report. A running
+// report without a lease belongs to a dead process and can be picked too.
 const pickSql = `
   WITH em_curso AS MATERIALIZED (${runningReportsSql})
   SELECT r.relatorio_id FROM relatorios r
@@ -68,8 +68,8 @@ const claimSql = `
   WHERE relatorio_id = $1 RETURNING ${reportColumns}`;
 
 /**
- * Claims the report whose turn it is, or the one named where it is free; null where there is none. Claims are made
- * one after the other: each sees the one before, or two workers could give one client two turns.
+ * Claims the next report in fair order, or the named one if it is available; null if there is none. Claims
+ * are serialised, or two workers could both pick the same client.
  */
 export const claimReport = async (
   {
@@ -91,14 +91,14 @@ export const claimReport = async (
     const now = clock();
     const { rows: picked } = await tx.query<{ relatorio_id: string }>(pickSql, [
       now,
-      // A person at the terminal who waits for this very report is not held up by the client's other ones.
+      // A report that a CLI user is waiting for is exempt from the per-client limit.
       id === undefined ? limits.runningPerClient : 1_000_000,
       id ?? null,
     ]);
     if (!picked[0]) return null;
     const name = runLease(reportKind, picked[0].relatorio_id);
     const taken = await acquireLease(tx, { name, holder, ttlMs: leaseMs });
-    // Its process was silent for long, and has just spoken again.
+    // The previous holder's lease had expired, but it has just renewed it.
     if (!taken.acquired) return null;
     const claimed = [picked[0].relatorio_id, String(taken.lease.token), now];
     const [report] = (await tx.query<Report>(claimSql, claimed)).rows;
@@ -111,7 +111,10 @@ export const claimReport = async (
     return report;
   });
 
-/** Puts a report back. `counts`: this was a try that failed; else it was only interrupted. false: no longer ours. */
+/**
+ * Requeues a claimed report. `counts` is true for a failed attempt and false for an interruption. Returns
+ * false if the claim was lost.
+ */
 export const requeue = async (
   tx: Tx,
   claim: Claim,
@@ -127,7 +130,10 @@ export const requeue = async (
   return rowCount === 1;
 };
 
-/** Whether somebody has something in the queue: a turn that found them at their limit went by unused. */
+/**
+ * Whether the owner has queued reports. They may need a new job, because a job that finds the owner at their
+ * limit does nothing.
+ */
 export const hasQueued = async (tx: Tx, { clientId, subject }: Owner): Promise<boolean> => {
   const { rows } = await tx.query<{ queued: boolean }>(
     `SELECT EXISTS (SELECT FROM relatorios

@@ -31,12 +31,18 @@ export type OwnerDeps = {
   readonly signedUrl: SignUrl;
 };
 
-/** Null: everybody's reports. The operator of the installation has everybody's reports at hand, through the database that they hold. */
+/**
+ * Returns the owner whose reports the caller may access. Null means all reports, for the CLI operator, who
+ * has database access anyway.
+ */
 const ownerOf = ({ principal, origin }: Caller): Owner | null => (origin === 'terminal' ? null : principal);
 
 const notFound = (id: string): Problem => new Problem('not-found', `No such report: ${id}.`);
 
-/** @throws Problem `not-found`, also for a report of somebody else: that it exists is no one else's business */
+/**
+ * Loads a report.
+ * @throws Problem `not-found`, also for another owner's report, so that its existence is not revealed
+ */
 export const findReport = async (db: Db, owner: Owner | null, id: string): Promise<Report> => {
   if (!isReportId(id)) throw notFound(id);
   const { rows } = await db.query<Report>(
@@ -48,7 +54,7 @@ export const findReport = async (db: Db, owner: Owner | null, id: string): Promi
   return rows[0];
 };
 
-/** Waits until a report has ended, at most so many seconds; answers it as it is then. */
+/** Polls until a report finishes or `seconds` have passed, and returns its latest state. */
 export const waitForReport = async (db: Db, id: string, seconds: number): Promise<Report> => {
   const until = performance.now() + seconds * 1_000;
   for (let pauseMs = 50; ; pauseMs = Math.min(400, pauseMs * 1.5)) {
@@ -62,7 +68,7 @@ export type ReportFilter = {
   readonly status?: ReportStatus | undefined;
   readonly kind?: string | undefined;
   readonly unread?: boolean | undefined;
-  /** Id of the last report of the page before. */
+  /** Id of the last report on the previous page. */
   readonly after?: string | undefined;
   readonly limit: number;
 };
@@ -73,7 +79,9 @@ export type ReportPage = {
   readonly unread: number;
 };
 
-/** The owner's reports, newest first, and how many of them ended unread: the portal's notice. */
+/**
+ * Lists the owner's reports, newest first, with the count of finished unread ones for the portal's notice.
+ */
 export const listReports = async (
   { db, clock }: Pick<OwnerDeps, 'db' | 'clock'>,
   owner: Owner | null,
@@ -128,9 +136,8 @@ export const markRead = async (
 };
 
 /**
- * Cancels a report that has not ended; the process that makes it stops within seconds, and can't commit any more.
- * Cancelling a cancelled one again changes nothing.
- * @throws Problem `not-found`; `conflict` where it has ended otherwise
+ * Cancels an unfinished report. Its worker stops within seconds and can no longer commit. Idempotent.
+ * @throws Problem `not-found`; `conflict` if the report has already completed, failed or expired
  */
 export const cancelReport = async (
   { db, jobs, clock }: Pick<OwnerDeps, 'db' | 'jobs' | 'clock'>,
@@ -169,8 +176,8 @@ const expired = (): Problem =>
 type Download = { readonly report: Report; readonly file: ReportFile };
 
 /**
- * The file of a report, if the rights that its owner has at this moment still cover all that is in it. A refusal is in
- * the audit trail; nothing else changes.
+ * Returns a report's file if the caller's current rights still cover everything in it. A denial is audited;
+ * nothing else changes.
  * @throws Problem `not-found`, `forbidden`, `report-not-ready`, `report-expired`
  */
 export const checkDownload = async (
@@ -202,7 +209,7 @@ export const checkDownload = async (
 };
 
 /**
- * Lets the owner have the file: it is in the audit trail, with the purpose of the report, before it is given out.
+ * Authorizes a download and records it, with its purpose, in the audit trail before the file is released.
  * @throws Problem as `checkDownload`
  */
 export const permitDownload = async (
@@ -214,7 +221,8 @@ export const permitDownload = async (
   const { principal, requestId, origin } = caller;
   const now = deps.clock();
   await transaction(deps.db, async (tx) => {
-    // Locked against the run that expires it: a file whose download was permitted is there for its link's life.
+    // The update locks the row against concurrent expiry by housekeeping, so a download is permitted only
+    // while the file exists.
     const { rowCount } = await tx.query(
       `UPDATE relatorios SET downloads = downloads + 1, aviso_lido_em = coalesce(aviso_lido_em, $2)
        WHERE relatorio_id = $1 AND status_relatorio = 'concluido'`,
@@ -238,7 +246,10 @@ export const permitDownload = async (
   return { report, file };
 };
 
-/** A link to the file that lives for minutes. @throws Problem as `permitDownload` */
+/**
+ * Returns a short-lived signed link to the report's file.
+ * @throws Problem as `permitDownload`
+ */
 export const downloadLink = async (deps: OwnerDeps, caller: Caller, id: string): Promise<string> => {
   const { report, file } = await permitDownload(deps, caller, id);
   return deps.signedUrl(file.key, {

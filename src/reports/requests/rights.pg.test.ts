@@ -20,7 +20,7 @@ const withdraw = (clientId: string, right: Right | null) =>
 const ask = async (body: object, area = 'CRD01') =>
   desk.call<ReportView>('POST', '/v1/reports', { as: await tokenOf(area), body });
 
-/** A turn of a worker, for this report. */
+/** Generates this report as a worker would. */
 const make = async ({ reportId: id }: ReportView): Promise<void> => {
   const { reports, jobs, log, store } = desk.parts;
   const deps = { ...reports, jobs, log, store: store.store, holder: 'test' };
@@ -33,7 +33,7 @@ let n = 0;
 const fresh = (change: object = {}) => eventsOf(`ord-${n++}`, change);
 
 describe('rights that are withdrawn', () => {
-  // Each takes some seconds to be known everywhere: all at once, each of a client of its own.
+  // A withdrawal takes seconds to propagate, so the cases run concurrently, each with its own client.
   it.concurrent.each<[string, string, Right | null]>([
     ['all', 'CRD01', null],
     ['the area', 'CRD02', { type: 'area', value: 'CRD02' }],
@@ -45,7 +45,7 @@ describe('rights that are withdrawn', () => {
       await make(done);
       const { body: queued } = await ask(fresh({ unmasked: true }), area);
       const { id } = await withdraw(`staff-${area}`, right);
-      // Between request and execution.
+      // A report that was queued before the withdrawal fails.
       await make(queued);
       const { rows } = await desk.db.query(
         'SELECT relatorio_id, status_relatorio, motivo_falha FROM relatorios WHERE relatorio_id = ANY ($1) ORDER BY criado_em',
@@ -55,11 +55,11 @@ describe('rights that are withdrawn', () => {
         { relatorio_id: done.reportId, status_relatorio: 'concluido', motivo_falha: null },
         { relatorio_id: queued.reportId, status_relatorio: 'falha', motivo_falha: 'not_allowed' },
       ]);
-      // After its end.
+      // A report that was already completed can no longer be downloaded.
       const download = async () =>
         desk.call('GET', `/v1/reports/${done.reportId}/download`, { as: await tokenOf(area) });
       await eventually('a refusal', async () => ((await download()).status === 403 ? true : undefined));
-      // Before the request.
+      // A new request is rejected.
       expect(await ask(fresh({ unmasked: true }), area)).toMatchObject(forbidden);
       expect(await restoreRight(desk.parts.reports, 'plantão', id)).toBe(true);
       await eventually('the file', async () => ((await download()).status === 303 ? true : undefined));

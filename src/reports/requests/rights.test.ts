@@ -34,7 +34,8 @@ describe('what a token lets its bearer see', () => {
   });
 });
 
-// What a viewer sees of orders that have an area and a client each: the meaning that the rules must agree with.
+// A reference model of what a viewer sees, over orders with one area and one client each. The rules must
+// agree with it.
 const areas = ['A', 'B', 'C'];
 const clients = ['x', 'y', 'z'];
 const viewers: fc.Arbitrary<ReportViewer> = fc

@@ -6,8 +6,8 @@ import type { ReportRequest, ReportViewer } from '../contract.ts';
 import { findKind } from '../kinds/kinds.ts';
 
 /**
- * What a token lets its bearer see. A token that names areas speaks for the bank's products, one that names clients
- * for these clients in whatever area; one that names neither sees nothing, never everything.
+ * Returns what a token's bearer may see. A token with areas sees those areas; one with only clients sees
+ * those clients in any area; one with neither sees nothing.
  */
 export const viewerOf = (
   { areas, clients, scopes }: Pick<Principal, 'areas' | 'clients' | 'scopes'>,
@@ -21,8 +21,8 @@ export const viewerOf = (
 });
 
 /**
- * What is left of a viewer's rights.
- * @param asker client and subject of the token that the viewer was made from
+ * Returns a viewer's rights without those that have been withdrawn. The second argument is the client and
+ * subject of the viewer's token.
  */
 export const withoutWithdrawnRights = (
   { areas, clients, scopes, unmasked }: ReportViewer,
@@ -52,8 +52,8 @@ export const mayAccessFile = (held: ReportViewer, used: ReportViewer): boolean =
   (held.unmasked || !used.unmasked);
 
 /**
- * Why this viewer may not have this report, or null when they may. The rows are narrowed to what the viewer may see
- * in any case (`orderConditions`); this tells at once what would only come out empty.
+ * Returns the reason why this viewer may not have this report, or null if they may. Rows are always filtered
+ * by `orderConditions`; this check gives an early error instead of an empty report.
  */
 export const authorize = (request: ReportRequest, viewer: ReportViewer): string | null => {
   const kind = findKind(request.kind);
@@ -73,8 +73,9 @@ export const authorize = (request: ReportRequest, viewer: ReportViewer): string 
 };
 
 /**
- * The rights that a report is asked for, or its file taken, with.
- * @throws Problem `forbidden` where they do not cover the request, or unmasked data is asked for without the right to it
+ * Returns the rights with which a principal requests or downloads a report.
+ * @throws Problem `forbidden` if they do not cover the request, or unmasked data is requested without the
+ * scope
  */
 export const rightsFor = (principal: Principal, request: ReportRequest, unmasked: boolean): ReportViewer => {
   const viewer = viewerOf(principal, unmasked);

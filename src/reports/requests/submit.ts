@@ -25,14 +25,14 @@ export type SubmitDeps = BodyDeps &
   EndingDeps & { readonly db: Pool; readonly clock: () => Date; readonly limits: ReportLimits };
 
 /**
- * Who asks, under which request id, and from where. The terminal's operator holds the database: limits do not bind
- * them, and they see everybody's reports; what they do is in the audit trail under their name.
+ * The caller of a report operation, with the request id and origin. The CLI operator has database access, so
+ * is exempt from limits and sees all reports; their actions are audited under their name.
  */
 export type Caller = {
   readonly principal: Principal;
   readonly requestId: string;
   readonly origin: 'api' | 'terminal';
-  /** Why an operator looks into a report that may be somebody else's. */
+  /** The operator's reason for accessing a report that may belong to someone else. */
   readonly purpose?: string;
 };
 
@@ -63,7 +63,10 @@ export const submitReport = async (
   return { ...answer, replayed: false };
 };
 
-/** Equal requests of one client with equal rights have one; purpose and notices do not change the file. */
+/**
+ * Hashes the owner, request and rights, to find a reusable file. Purpose and notifications are excluded
+ * because they do not affect the file.
+ */
 const fingerprint = (
   { clientId, subject }: Principal,
   request: ReportRequest,
@@ -94,7 +97,7 @@ const storeReport = async (deps: SubmitDeps, tx: Tx, asked: NewReport): Promise<
       format: request.format,
       unmasked: viewer.unmasked,
       origin,
-      // The parameters may be a person's CPF: the trail proves which they were, and does not tell.
+      // The parameters may include a CPF, so the audit trail stores only their hash.
       request: asked.print,
       ...(reused ? { reusedFrom: reused.reusedFrom } : {}),
     },
@@ -133,7 +136,10 @@ const insertReport = async (tx: Tx, report: NewReport): Promise<Report> => {
   return rows[0] as Report;
 };
 
-/** A finished report over the file of an equal one, which expires when that one does; undefined where there is none. */
+/**
+ * Inserts a completed report that shares the file and expiry of a recent identical one. Returns undefined if
+ * there is none.
+ */
 const reuse = async ({ limits }: SubmitDeps, tx: Tx, report: NewReport): Promise<Report | undefined> => {
   const { now } = report;
   const file = `linhas, bytes, hash_sha256, tipo_conteudo, objeto, snapshot_id, expira_em, cobertura, codigo_verificacao`;

@@ -29,20 +29,23 @@ const ordersSql = `
   FROM envelopes e WHERE e.envelope_id = ANY ($2) ORDER BY e.envelope_id`;
 
 /**
- * Orders in the desk's database that have to do with a CPF: what the person is in them, which contacts and evidence are kept of
- * them, and which systems were sent a message that names them; nobody else's data.
+ * Returns the desk's orders that involve a CPF: the person's roles, the contacts and evidence stored about
+ * them, and the systems that were sent a message naming them. Other people's data is excluded.
  */
 export const ordersOf = async (db: Pool, cpf: string): Promise<object[]> => {
   const keys = (await ordersOfPerson(db, cpf, new Date())).map(({ orderId }) => orderId);
   const { rows } = await db.query<{ sharedWith: { host: string }[] }>(ordersSql, [cpf, keys]);
-  // Of an address only the host: the rest may be a secret.
+  // Show only the host of each URL, because the rest may contain a secret.
   return rows.map((row) => ({
     ...row,
     sharedWith: row.sharedWith.map((each) => ({ ...each, host: URL.parse(each.host)?.host ?? '' })),
   }));
 };
 
-/** Reports whose request or rights name a person, by CPF or by opaque id, with who took them and why. */
+/**
+ * Returns the reports whose request or rights name a person, by CPF or opaque id, with who downloaded them
+ * and why.
+ */
 export const issuedReports = async (db: Db, cpf: string, personId: string): Promise<object[]> => {
   const { rows } = await db.query(
     `SELECT relatorio_id AS "reportId", pedido->>'kind' AS kind, status_relatorio AS status, solicitante AS "askedBy",

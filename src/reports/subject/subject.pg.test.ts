@@ -20,7 +20,7 @@ const purpose = 'Pedido do titular, protocolo 2026/118';
 let desk: Desk;
 let admin: string;
 
-/** Two archived orders: one with the person and somebody else, one without. */
+/** Archives two orders: one with the person and someone else, and one without the person. */
 const fillArchive = async (): Promise<void> => {
   const { store } = desk.parts.store;
   const lake = openLake({ store, catalog: jdbcCatalog({ db: desk.db }), clock: () => new Date() });
@@ -97,7 +97,7 @@ describe('the report on one person (LGPD, art. 18)', () => {
       { document: person, purpose: 'x' },
     ]) {
       const refused = await asked(body);
-      // Fewer digits may stand in the request's id by chance.
+      // Check for eight digits, because fewer could appear in the request id by chance.
       expect([refused.status, refused.text.includes('12345678')]).toEqual([422, false]);
     }
   });

@@ -23,7 +23,7 @@ export type SubjectDeps = {
   readonly config: Config;
   readonly maker: ReportMaker;
   readonly clock: () => Date;
-  /** The opaque id of a person: what the audit trail may hold. */
+  /** Returns a person's opaque id, which the audit trail stores instead of the CPF. */
   readonly idOf: (document: string) => string;
   readonly workFolder: () => Promise<string>;
 };
@@ -35,7 +35,10 @@ const notes = [
   'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
 ];
 
-/** What a request must be. @throws Problem `validation-failed`, which never repeats what was sent */
+/**
+ * Parses a subject access request.
+ * @throws Problem `validation-failed`, which never echoes the input
+ */
 export const parseSubjectRequest = (body: unknown): { cpf: string; purpose: string } => {
   const given = typeof body === 'object' && body !== null ? (body as Record<string, unknown>) : {};
   const purpose = purposeSchema.safeParse(given.purpose);
@@ -52,9 +55,10 @@ export const parseSubjectRequest = (body: unknown): { cpf: string; purpose: stri
 };
 
 /**
- * Everything that is held on one person: orders, mandates, the archive, the lake, and reports that were issued about them
- * (LGPD, Lei 13.709/2018, art. 18, I, II and VII). The access is in the audit trail before anything is read, under the
- * person's opaque id. A part that can't be read fails the whole: an answer without it would say that there is nothing.
+ * Collects all data held on one person: orders, mandates, the archive, the lake, and reports issued about
+ * them (LGPD, Lei 13.709/2018, art. 18, I, II and VII). The access is audited under the person's opaque id
+ * before anything is read. If any part cannot be read the whole request fails, because omitting it would
+ * imply that no data exists there.
  */
 export const subjectReport = async (
   deps: SubjectDeps,
@@ -109,12 +113,12 @@ export const subjectReport = async (
   };
 };
 
-/** What is held on one person. Other people's data is masked; theirs is as it is. */
+/** All data held on one person. Their own data is unmasked; other people's is masked. */
 export type SubjectReport = Awaited<ReturnType<typeof subjectReport>>;
 
 /**
- * The answer is over all areas, and one that left some out would say that nothing is held there: it is for who may see
- * every area and client.
+ * Requires access to every area and client, because a partial result would wrongly imply that no data is held
+ * elsewhere.
  * @throws Problem `forbidden`
  */
 const checkWholeBank = (principal: Principal): void => {
@@ -125,10 +129,13 @@ const checkWholeBank = (principal: Principal): void => {
     );
 };
 
-/** Far more than one person's orders; a file that large is asked for as a report, which streams. */
+/**
+ * Size limit for archived rows held in memory, far above one person's orders. Anything larger must be
+ * requested as a regular, streamed report.
+ */
 const maxBytes = 64 * 1024 * 1024;
 
-/** The rows of a report of the archive, made as any other: counted, and whole or not at all. */
+/** Reads archived rows by producing a regular report, so that they are verified to be complete. */
 const archivedRows = async (
   { maker, workFolder }: SubjectDeps,
   {

@@ -4,18 +4,21 @@ import { messageOf } from '../../../shared/errors.ts';
 import { type Batch, QueryError } from '../engine.ts';
 import { type PreparedQuery, runPreparedQuery } from './run-query.ts';
 
-/** What this process is asked, once. */
+/** The single job that the parent sends to this process. */
 export type Job = {
   readonly query: PreparedQuery;
   readonly limits: DuckOptions;
-  /** Of the whole process, in bytes. DuckDB counts its buffers, and not the texts that a function makes. */
+  /**
+   * Memory limit of the whole process, in bytes. DuckDB's own limit counts its buffers, but not the strings
+   * that functions create.
+   */
   readonly maxMemory: number;
 };
 
 export type Reply =
   | { readonly batch: Batch }
   | { readonly end: true }
-  /** `fault`: of a QueryError; without it these are DuckDB's words. */
+  /** `fault` is set for a QueryError. Without it, `error` is DuckDB's raw message. */
   | { readonly error: string; readonly fault?: QueryError['fault'] };
 
 const send = (reply: Reply): Promise<void> =>
@@ -24,7 +27,8 @@ const send = (reply: Reply): Promise<void> =>
   });
 
 const work = async ({ query, limits, maxMemory }: Job): Promise<void> => {
-  // Where the machine runs out of memory before this process has looked, Linux ends this one and not the API.
+  // If the host runs out of memory before the check below notices, the OOM killer should pick this process,
+  // not the API.
   await writeFile('/proc/self/oom_score_adj', '1000').catch(() => {});
   const watch = setInterval(() => {
     if (process.memoryUsage.rss() <= maxMemory) return;
@@ -42,10 +46,10 @@ const work = async ({ query, limits, maxMemory }: Job): Promise<void> => {
     const fault = error instanceof QueryError ? { fault: error.fault } : {};
     await send({ error: messageOf(error), ...fault });
   }
-  // Without closing: there is nothing to keep, and its folder is removed by who asked.
+  // Exit without closing DuckDB: nothing needs saving, and the parent removes the temporary folder.
   process.exit();
 };
 
-// Who asked is gone: nobody reads the answer.
+// Exit if the parent disconnects, since nobody would read the result.
 process.once('disconnect', () => process.exit());
 process.once('message', (job) => void work(job as Job));

@@ -11,7 +11,7 @@ import type { PreparedQuery } from './run-query.ts';
 
 const script = fileURLToPath(new URL('./process.ts', import.meta.url));
 
-/** What a process has before its query: Node and DuckDB. */
+/** Baseline memory of the child process (Node and DuckDB), in bytes. */
 const ownMemory = 300 * 1024 ** 2;
 
 const bytesOf = (size: string): number =>
@@ -30,7 +30,7 @@ export async function* runInChildProcess(
 ): AsyncGenerator<Batch> {
   signal.throwIfAborted();
   const folder = await mkdtemp(join(limits.temporaryParent ?? tmpdir(), 'lastro-query-'));
-  // Without the settings of this process: it needs none, and some are secrets.
+  // The child gets an empty environment: it needs no settings, and some are secrets.
   const child = fork(script, {
     env: {},
     execArgv: [],
@@ -38,8 +38,8 @@ export async function* runInChildProcess(
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
   const ended = new Promise<void>((resolve) => child.once('close', () => resolve()));
-  // Where none can be started, the start fails and then what is sent to it: `on` below hears the first of these errors
-  // alone, and one that nobody hears ends this process.
+  // A failed spawn emits two errors, one for the spawn and one for the send. `on` below handles only the
+  // first, and an unhandled one would crash this process.
   child.on('error', () => {});
   try {
     const maxMemory = ownMemory + bytesOf(limits.memoryLimit ?? '400MB');

@@ -3,13 +3,13 @@ import { confineToFiles } from '../duckdb-confinement.ts';
 import { rowsOf, typeName } from '../duckdb-values.ts';
 import { type Batch, limitRows, QueryError } from '../engine.ts';
 
-/** A query that was checked and planned: what is left needs a DuckDB, and nothing else. */
+/** A validated and planned query, which needs only a DuckDB connection to run. */
 export type PreparedQuery = {
   readonly sql: string;
   readonly parameters: readonly string[];
-  /** Statements that make the views that it names. */
+  /** Statements that create the views that the query refers to. */
   readonly views: readonly string[];
-  /** The only files that it may open; null: any, for who holds the terminal. */
+  /** The only files that the query may open. Null allows any file, for the CLI user. */
   readonly files: readonly string[] | null;
   readonly maxRows: number;
 };
@@ -49,10 +49,10 @@ async function* allRows(
 }
 
 /**
- * A query that fails while its rows are streamed looks like one that is over: `fetchChunk` of @duckdb/node-api 1.5.6
- * answers an empty chunk for both (its binding does not pass `duckdb_result_error` on). But the failure aborts the
- * transaction that the stream runs in, and that shows. The reason is lost; running the query again, into a table
- * that may spill, says it.
+ * Throws if the stream ended because the query failed. `fetchChunk` of @duckdb/node-api 1.5.6 returns an
+ * empty chunk for both failure and completion (its binding drops `duckdb_result_error`), but a failure also
+ * aborts the enclosing transaction, which is detectable. To recover the error message, the query is rerun
+ * into a temporary table that can spill to disk.
  */
 const assertWhole = async (
   connection: DuckDBConnection,

@@ -53,7 +53,7 @@ describe('Avro files', () => {
     expect(() => readAvro(Buffer.from('hello'), 'm.avro')).toThrow('m.avro is not a valid Avro file');
     const header = whole.indexOf(whole.subarray(-16)) + 16;
     for (let length = 0; length < whole.length; length++) {
-      if (length === header) continue; // a header alone is a file of no records
+      if (length === header) continue; // A bare header is a valid file with no records.
       expect(() => readAvro(whole.subarray(0, length), 'm.avro'), String(length)).toThrow();
     }
     const at = whole.indexOf('deflate');

@@ -24,7 +24,10 @@ const longType = avsc.types.LongType.__with({
 
 const primitives = new Set('null boolean int long float double bytes string'.split(' '));
 
-/** avsc makes a long of its own (of 53 bits) for `{ type: 'long', logicalType: … }`: only the bare name finds ours. */
+/**
+ * Reduces annotated primitives to their bare names. For `{ type: 'long', logicalType: … }` avsc would use its
+ * own 53-bit long instead of our bigint type.
+ */
 const bare = (schema: AvroSchema): AvroSchema => {
   if (Array.isArray(schema)) return schema.map(bare);
   if (typeof schema === 'string') return schema;
@@ -60,8 +63,8 @@ const readItems = <Item>(tap: Tap, read: () => Item): Item[] => {
   return items;
 };
 
-// avsc believes any count in an array or a map, and would read billions of items past the end of a damaged file.
-// Its types are frozen, so the check goes on their prototypes; only this module uses avsc.
+// avsc trusts the item count of an array or map, and would read billions of items past the end of a corrupt
+// file. Its types are frozen, so the check is patched into their prototypes; only this module uses avsc.
 Object.assign(avsc.types.ArrayType.prototype, {
   _read(this: { itemsType: Reader }, tap: Tap) {
     return readItems(tap, () => this.itemsType._read(tap));
@@ -76,7 +79,10 @@ Object.assign(avsc.types.MapType.prototype, {
 const types = new Map<string, avsc.Type>();
 const maxTypes = 100;
 
-/** The type of a schema's JSON. It is kept: to make one takes longer than to read a small manifest with it. */
+/**
+ * Returns the avsc type for a schema's JSON. Types are cached, because compiling one takes longer than
+ * reading a small manifest.
+ */
 const typeOf = (schema: string): avsc.Type => {
   const known = types.get(schema);
   if (known) return known;

@@ -22,7 +22,7 @@ const dataFile = (path: string): DataFile => ({
   bytes: 100,
 });
 
-/** A store with manifests of so many files each, and a cache that notes what it reads from the store. */
+/** Creates a store with manifests of the given sizes, and a cache that records its store reads. */
 const fixture = async (maxEntries: number, sizes: readonly number[]) => {
   const { store } = openMemoryStore();
   const manifests: ManifestFile[] = [];

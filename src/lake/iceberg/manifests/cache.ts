@@ -11,11 +11,11 @@ export type ManifestReader = (
 ) => Promise<readonly ManifestEntry[]>;
 
 /**
- * Keeps the entries of manifests that were read last, up to `maxEntries` of them together; a larger manifest is never
- * kept, and neither is a failure. A manifest is never written again under its path, so nothing goes stale.
+ * Returns a reader with an LRU cache of at most `maxEntries` manifest entries in total. Larger manifests and
+ * failed reads are not cached. Manifests are immutable, so entries never go stale.
  *
- * Kept per store object, not per URL alone: two stores may have one URL (buckets of one name at two endpoints), and a
- * store that is no longer used takes its entries along.
+ * The cache is per store object, not per URL: two stores may share a URL (the same bucket name at two
+ * endpoints), and an unused store's entries are garbage-collected with it.
  */
 export const manifestCache = (maxEntries: number, read: ManifestReader = readManifest): ManifestReader => {
   const stores = new WeakMap<Store, Kept>();
@@ -25,7 +25,7 @@ export const manifestCache = (maxEntries: number, read: ManifestReader = readMan
     const key = keyOf(metadata, manifest);
     const known = kept.manifests.get(key);
     if (known) {
-      // A Map keeps the order of insertion: the least recently used stands first.
+      // Reinsert the entry: a Map keeps insertion order, so the least recently used comes first.
       kept.manifests.delete(key);
       kept.manifests.set(key, known);
       return known;
@@ -50,7 +50,7 @@ const dropOldest = (kept: Kept, maxEntries: number): void => {
   }
 };
 
-/** Everything that decoding takes from elsewhere than the manifest's own bytes. */
+/** The cache key: every input of decoding other than the manifest's own bytes. */
 const keyOf = (metadata: TableMetadata, manifest: ManifestFile): string =>
   JSON.stringify([
     manifest.path,

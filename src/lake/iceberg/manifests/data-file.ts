@@ -25,13 +25,13 @@ export type DataFile = {
   readonly splitOffsets?: readonly number[];
   readonly equalityIds?: readonly number[];
   readonly sortOrderId?: number;
-  /** Of a position delete file that names one data file. */
+  /** The only data file that a position delete file refers to. */
   readonly referencedDataFile?: string;
 };
 
-/** A file that is live in a snapshot, with what its manifest entry says of it. */
+/** A file that is live in a snapshot, with the fields of its manifest entry. */
 export type LiveFile = DataFile & {
-  /** Data sequence number: which deletes apply. */
+  /** Data sequence number, which determines the delete files that apply. */
   readonly sequenceNumber: number;
   readonly fileSequenceNumber: number;
   /** Snapshot that added the file (decimal text: other engines use 63 bits). */

@@ -89,7 +89,10 @@ const readPartitionValue = (type: Type, raw: unknown): PartitionValue => {
   return raw as PartitionValue;
 };
 
-/** A record with a field for each column of the partition spec; here its values in their order. */
+/**
+ * Avro codec for a partition: a record with one field per spec column, represented in memory as an array of
+ * values in spec order.
+ */
 const partitionOf = (columns: readonly PartitionColumn[]): Kind<readonly PartitionValue[]> => ({
   type: {
     type: 'record',
@@ -113,7 +116,10 @@ const partitionOf = (columns: readonly PartitionColumn[]): Kind<readonly Partiti
   },
 });
 
-/** A data file as it stands in a manifest, which says the spec of its partition for all. */
+/**
+ * A data file as stored in a manifest. It has no `specId`, because the manifest records one for all its
+ * files.
+ */
 type StoredFile = Omit<DataFile, 'specId'> & { readonly keyMetadata?: Uint8Array | null };
 
 type StoredEntry = Partial<Omit<NewEntry, 'status' | 'file'>> & {
@@ -182,7 +188,7 @@ const manifestFile = recordOf<ManifestFile>('manifest_file', {
   keyMetadata: optional(519, 'key_metadata', bytes),
 });
 
-/** What a manifest needs of its table. */
+/** The table metadata needed to read or write a manifest. */
 export type ManifestTable = Pick<
   TableMetadata,
   'location' | 'schemas' | 'current-schema-id' | 'partition-specs'
@@ -268,7 +274,7 @@ export const decodeManifestList = (bytes: Buffer, path: string): ManifestFile[] 
   return records.map((record) => manifestFile.read(record, names));
 };
 
-/** The ranges of partition values that a manifest list keeps of a manifest. */
+/** Computes the partition value ranges that a manifest list stores for a manifest. */
 export const summarizePartitions = (
   columns: readonly PartitionColumn[],
   files: readonly DataFile[],

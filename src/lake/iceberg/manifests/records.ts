@@ -1,14 +1,17 @@
 import type { AvroRecord, AvroSchema } from './avro.ts';
 
 /**
- * Records of Avro whose fields have ids, as the Iceberg spec describes them. Each field is described once, for the schema,
- * the writer and the reader. Other writers may give other names; the ids hold.
+ * Codecs for Avro records whose fields have ids, as in the Iceberg spec. One description of a field serves
+ * the schema, the writer and the reader. Fields are matched by id, because other writers may use other names.
  */
 
 /** The names that a file's writer gave the fields, by id. */
 export type Names = ReadonlyMap<number, string>;
 
-/** How a value of this code stands in Avro, where longs are bigint. */
+/**
+ * An Avro codec: the schema of a value, and its conversions to and from avsc's form, in which longs are
+ * bigint.
+ */
 export type Kind<Value> = {
   readonly type: AvroSchema;
   readonly write: (value: Value) => unknown;
@@ -23,7 +26,7 @@ export const field = <Value>(id: number, name: string, kind: Kind<Value>): SpecF
   name,
 });
 
-/** Null in the file, and undefined here, where there is none. */
+/** An optional field. A missing value is null in the file and undefined in memory. */
 export const optional = <Value>(
   id: number,
   name: string,
@@ -67,7 +70,7 @@ export const recordOf = <Value extends object>(
 
 const same = (value: unknown): unknown => value;
 
-/** Absent, as in files from before version 2: zero. */
+/** An integer codec. A missing value, as in files older than format version 2, reads as zero. */
 const number = (type: 'int' | 'long'): Kind<number> => ({
   type,
   write: same,
@@ -82,10 +85,10 @@ export const bytes: Kind<Uint8Array> = {
   write: (value) => Buffer.from(value),
   read: (raw) => raw as Uint8Array,
 };
-/** 63 bits in other engines: text here. */
+/** A long id represented as a string, because other engines use all 63 bits. */
 export const longId: Kind<string> = { type: 'long', write: BigInt, read: String };
 
-/** A word that stands as its number. */
+/** An enum stored as its index in `words`. */
 export const oneOf = <Word extends string>(words: readonly Word[]): Kind<Word> => ({
   type: 'int',
   write: (word) => words.indexOf(word),
@@ -103,7 +106,7 @@ export const listOf = <Item>(elementId: number, item: Kind<Item>): Kind<readonly
   read: (raw, names) => (raw as unknown[]).map((each) => item.read(each, names)),
 });
 
-/** By field id. Maps with keys other than text are arrays of key and value records in Avro. */
+/** A map keyed by field id. Avro stores maps with non-string keys as arrays of key-value records. */
 export const mapOf = <Item>(
   keyId: number,
   valueId: number,

@@ -35,7 +35,7 @@ export const avroType = (type: Type, fieldId: number): AvroSchema => {
   }
 };
 
-/** The least bytes that hold every decimal of a precision. */
+/** Returns the minimum number of bytes that can hold any decimal of this precision. */
 export const decimalBytes = (precision: number): number => {
   let bytes = 1;
   while (10n ** BigInt(precision) > 1n << BigInt(bytes * 8 - 1)) bytes++;

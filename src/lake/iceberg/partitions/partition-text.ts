@@ -1,7 +1,7 @@
 import type { PartitionValue } from '../manifests/data-file.ts';
 import type { PartitionColumn } from '../manifests/schemas.ts';
 
-/** A partition's value as it stands in the name of its folder. */
+/** Formats a partition value for a folder name. */
 export const partitionText = (column: PartitionColumn, value: PartitionValue): string => {
   if (value === null) return 'null';
   if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');

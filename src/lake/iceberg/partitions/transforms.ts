@@ -17,7 +17,10 @@ export type Transform =
 
 type Parsed = { readonly kind: string; readonly width: number };
 
-/** @throws Error for a transform that is not of format version 2, or does not take the source's type. */
+/**
+ * Parses a partition transform.
+ * @throws Error if it is not in format version 2 or does not support the source type
+ */
 export const parseTransform = (text: string, source: Type): Parsed => {
   const match = /^(identity|year|month|day|hour|void|bucket|truncate)(?:\[(\d+)\])?$/.exec(text);
   const kind = match?.[1] ?? '';
@@ -105,7 +108,10 @@ const truncate = (value: Value, width: number): Value => {
   return typeof value === 'number' ? Number(cut) : cut;
 };
 
-/** What the bucket hash is taken of (spec, appendix B): integers and times as 8 bytes, decimals as their shortest bytes. */
+/**
+ * Returns the bytes that the bucket transform hashes (spec, appendix B): 8 bytes for integers and times, the
+ * shortest form for decimals.
+ */
 export const hashInput = (source: Type, value: Value): Uint8Array => {
   if (value instanceof Uint8Array) return value;
   if (typeof value === 'string') return Buffer.from(value);
@@ -130,7 +136,7 @@ export const transformSql = (transform: string, source: Type, column: string): s
     case 'day':
       return `CAST(${name} AS DATE)`;
     case 'hour':
-      // date_diff counts the hour boundaries between: rounds down before 1970 as well.
+      // date_diff counts the hour boundaries crossed, so it also rounds down before 1970.
       return `CAST(date_diff('hour', ${source === 'timestamptz' ? 'TIMESTAMPTZ' : 'TIMESTAMP'} '1970-01-01 00:00:00', ${name}) AS INTEGER)`;
     case 'bucket':
       return `${bucketFunction}('${String(source)}', CAST(${name} AS VARCHAR), ${width})`;

@@ -8,7 +8,8 @@ import { decodeValue, encodeValue, lowerBound, upperBound } from './bounds.ts';
 const hex = (bytes: Uint8Array | null): string => (bytes ? Buffer.from(bytes).toString('hex') : 'none');
 
 describe('single values', () => {
-  // By the table in the Iceberg spec, appendix D; the bytes were computed apart, with Python's struct.
+  // Cases follow the table in the Iceberg spec, appendix D. The bytes were computed independently with
+  // Python's struct.
   it.each<[Type, string, string]>([
     ['boolean', 'true', '01'],
     ['int', '-2', 'feffffff'],

@@ -16,8 +16,8 @@ export const encodeValue = (type: Type, value: Value): Uint8Array => {
 };
 
 /**
- * Reads a bound. A column that was widened (int → long, float → double) keeps the short bounds of its old files.
- * Null when the bytes fit no form of the type: the bound then says nothing.
+ * Decodes a column bound. Old files of a widened column (int → long, float → double) still have 4-byte
+ * bounds. Returns null, meaning no bound, if the bytes do not fit the type.
  */
 export const decodeValue = (type: Type, bytes: Uint8Array): Value | null => {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -62,7 +62,10 @@ export const lowerBound = (type: Type, value: Value): Uint8Array => {
   return encodeValue(type, (type === 'float' || type === 'double') && value === 0 ? -0 : value);
 };
 
-/** An upper bound of at most 16 code points (or bytes), its last one raised; null when none can be raised. */
+/**
+ * Returns an upper bound of at most 16 code points (or bytes). A longer value is truncated and its last unit
+ * incremented; null if no unit can be incremented.
+ */
 export const upperBound = (type: Type, value: Value): Uint8Array | null => {
   if (typeof value === 'string') {
     const points = [...value].map((character) => character.codePointAt(0) ?? 0);

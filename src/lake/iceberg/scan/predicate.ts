@@ -14,7 +14,7 @@ export type Condition =
   | { readonly column: string; readonly op: 'starts with'; readonly value: string }
   | { readonly column: string; readonly op: 'is null' | 'is not null' };
 
-/** All conditions hold (AND). Empty: every row. */
+/** A conjunction (AND) of conditions. An empty one matches every row. */
 export type Predicate = readonly Condition[];
 
 /** The condition with its column resolved and its literals as values of the column's type. */
@@ -24,7 +24,10 @@ export type BoundCondition = {
   readonly values: readonly Value[];
 };
 
-/** @throws Error for a column that is not there or a literal that is no value of its type */
+/**
+ * Resolves a predicate's columns and literals against a schema.
+ * @throws Error for an unknown column or a literal of the wrong type
+ */
 export const bindPredicate = (schema: Schema, predicate: Predicate): BoundCondition[] =>
   predicate.map((condition) => {
     const field = columnNamed(schema, condition.column);

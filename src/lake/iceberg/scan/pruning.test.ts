@@ -42,10 +42,10 @@ const metadata = newTableMetadata(
   'memory:/t',
   new Date(0),
 );
-/** The same columns unpartitioned: there the bounds alone decide. */
+/** The same columns without partitioning, so that only column bounds prune. */
 const flat = { ...metadata, 'partition-specs': [{ 'spec-id': 0, fields: [] }] };
 
-// Few and near values, so that comparisons hit, miss and touch.
+// Few, close values, so that comparisons often match, miss and land on a boundary.
 const values = {
   i: ['-11', '-10', '-1', '0', '9', '10', '25'],
   d: ['-0.0', '0.0', '1.5', '-1.5', 'nan', 'infinity', '1e300'],
@@ -162,7 +162,7 @@ describe('leaving files out', () => {
       ),
       { numRuns: 10 },
     );
-    // It must leave out something, or the property says nothing.
+    // Some files must be pruned, or the property would hold trivially.
     expect(left).toBeGreaterThan(50);
   }, 60_000);
 });

@@ -7,22 +7,22 @@ import { compareValues, type Value } from '../values.ts';
 import { decodeValue } from './bounds.ts';
 import type { BoundCondition } from './predicate.ts';
 
-/** What is known of a set of values: everything unknown is absent, and then nothing is left out. */
+/** What is known about a set of values. An unknown bound is absent and prunes nothing. */
 type Range = {
   readonly type: Type;
   readonly lower?: Value | null;
   readonly upper?: Value | null;
-  /** false: surely no null. */
+  /** False if the values certainly include no null. */
   readonly mayBeNull: boolean;
-  /** false: surely only nulls. */
+  /** False if the values are certainly all null. */
   readonly mayHaveValue: boolean;
-  /** true: a NaN may be among them, which bounds do not cover. */
+  /** True if the values may include NaN, which bounds do not cover. */
   readonly mayBeNan: boolean;
 };
 
 /**
- * Whether a file can hold a row that satisfies all conditions, by its partition and its column bounds. True when
- * in doubt: a file that is left out wrongly is a wrong answer, one that is read in vain costs time.
+ * Whether a file may contain a row that satisfies all conditions, judging by its partition and column bounds.
+ * True if in doubt: wrongly skipping a file gives a wrong result, while reading an extra one only costs time.
  */
 export const fileMayMatch = (
   file: DataFile,
@@ -42,7 +42,7 @@ export const fileMayMatch = (
     };
   });
 
-/** The same for all files of a manifest, by the ranges that the manifest list keeps. */
+/** Whether any file of a manifest may match, judging by the partition ranges in the manifest list. */
 export const manifestMayMatch = (
   { partitions }: ManifestFile,
   columns: readonly PartitionColumn[],
@@ -64,7 +64,10 @@ export const manifestMayMatch = (
 
 const isFloat = (type: Type): boolean => type === 'float' || type === 'double';
 
-/** By the partition's columns that are made of the conditions' own. `rangeOf` is undefined where nothing is known. */
+/**
+ * Tests each condition against the partition columns derived from its column. `rangeOf` returns undefined if
+ * the range is unknown.
+ */
 const partitionsMayMatch = (
   columns: readonly PartitionColumn[],
   conditions: readonly BoundCondition[],
@@ -91,12 +94,15 @@ const columnRange = (file: DataFile, { field }: BoundCondition): Range => {
   };
 };
 
-/** A partition's range is of transformed values: the literals are transformed, and strict comparisons become lax. */
+/**
+ * Tests a condition against a range of transformed partition values: the literals are transformed too, and
+ * strict comparisons become inclusive.
+ */
 const partitionMayMatch = (range: Range, column: PartitionColumn, condition: BoundCondition): boolean => {
   if (condition.op === 'is null' || condition.op === 'is not null') return rangeMayMatch(range, condition);
   if (condition.op === '!=')
     return column.transform === 'identity' ? rangeMayMatch(range, condition) : range.mayHaveValue;
-  // The old type of a column that was widened since is what the values were transformed as; the result is the same.
+  // If the column was widened, stored values were transformed as its old type, which gives the same result.
   const transformed = condition.values.map((value) =>
     applyTransform(column.transform, column.sourceType, value),
   );
@@ -113,7 +119,7 @@ const partitionMayMatch = (range: Range, column: PartitionColumn, condition: Bou
 const rangeMayMatch = (range: Range, { op, values }: Pick<BoundCondition, 'op' | 'values'>): boolean => {
   if (op === 'is null') return range.mayBeNull;
   if (!range.mayHaveValue) return false;
-  // DuckDB orders NaN above every number, so with NaN among the values the upper bound says nothing.
+  // DuckDB sorts NaN above every number, so the upper bound is unusable if the values may include NaN.
   const lower = range.lower ?? null;
   const upper = range.mayBeNan ? null : (range.upper ?? null);
   const atLeast = (value: Value): boolean => upper === null || compareValues(upper, value) >= 0;
@@ -146,7 +152,10 @@ const rangeMayMatch = (range: Range, { op, values }: Pick<BoundCondition, 'op' |
   }
 };
 
-/** Text and bytes have bounds that may be cut: equal bounds do not mean one value. */
+/**
+ * Whether the bounds are exact. String and binary bounds may be truncated, so equal bounds do not imply a
+ * single value.
+ */
 const isExact = ({ type }: Range): boolean => type !== 'string' && type !== 'binary';
 
 const prefixMayMatch = ({ lower, upper }: Range, prefix: string): boolean => {

@@ -10,7 +10,8 @@ import { newTableMetadata } from '../schema/table-definition.ts';
 import type { Table } from '../table.ts';
 import { planFiles, scanLocations, scanSql } from './scan.ts';
 
-// Tables as other engines leave them: row deletes, formats and schemas that this code never writes itself.
+// Tests tables as other engines write them, with row deletes, formats and schemas that are built by hand
+// here.
 
 const { store } = openMemoryStore();
 let session: DuckSession;
@@ -26,7 +27,7 @@ const definition = {
   ],
 } as const;
 
-/** Writes a local Parquet file; the file stands for the object, its path for the location. */
+/** Writes a local Parquet file and returns its path, which the tests use as its store location. */
 const parquet = async (select: string, ids: string | null): Promise<string> => {
   const path = `${session.folder}/${randomUUID()}.parquet`;
   await session.connection.run(

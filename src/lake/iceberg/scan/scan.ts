@@ -25,7 +25,9 @@ export type ScanOptions = {
   readonly at?: Date;
   /** Reads a branch or tag: its newest snapshot, with the schema of that. */
   readonly ref?: string;
-  /** Used to leave out files that cannot have such a row. Rows are NOT filtered: keep the condition in the SQL. */
+  /**
+   * Prunes files that cannot contain a matching row. Rows are NOT filtered, so keep the condition in the SQL.
+   */
   readonly filter?: Predicate;
 };
 
@@ -45,9 +47,9 @@ export type ScanPlan = {
 };
 
 /**
- * Chooses the files of a snapshot that may hold rows of the filter, with the deletes that apply to each.
- * @throws Error where the rows could come out wrong: files that are not Parquet, deletion vectors, struct members
- * that were renamed or dropped and made again (DuckDB maps the inside of a struct by name)
+ * Selects the files of a snapshot that may match the filter, with the deletes that apply to each.
+ * @throws Error if the table could be read incorrectly: non-Parquet files, deletion vectors, or struct
+ * members that were renamed or re-created (DuckDB maps struct members by name)
  */
 export const planFiles = async (
   lake: Pick<Lake, 'store'>,
@@ -136,7 +138,7 @@ const requireStableMembers = (metadata: TableMetadata, schema: Schema): void => 
 /** Location of a file (data or delete) → path that DuckDB on this machine can open. See file-cache.ts. */
 export type LocalPath = (location: string) => string;
 
-/** What has to be local before `scanSql`: data files and their deletes. */
+/** Returns the data and delete files that must be available locally before `scanSql`. */
 export const scanLocations = (plan: ScanPlan): string[] => [
   ...new Set(plan.files.flatMap(({ file, deletes }) => [file.path, ...deletes.map((del) => del.path)])),
 ];
@@ -148,8 +150,8 @@ export const rowColumn = '__lastro_row';
 export type ScanSqlOptions = { readonly positions?: boolean };
 
 /**
- * The plan's rows as SQL text, `(SELECT …)`, with the columns of its schema found by field id and deletes applied:
- * `CREATE TEMP VIEW x AS SELECT * FROM ${sql}`, or inline. A relation also when there are no files.
+ * Returns the plan's rows as a subquery, `(SELECT …)`, with columns resolved by field id and deletes applied.
+ * A plan without files gives an empty relation with the same columns.
  */
 export const scanSql = (
   plan: ScanPlan,
@@ -203,8 +205,9 @@ export const readSql = (paths: readonly string[], fields: readonly Field[], opti
 };
 
 /**
- * DuckDB reads a file without field ids as nothing but nulls. Such files come into a table with a name mapping
- * only (`add_files` of Spark and PyIceberg), so the footers are looked at only then.
+ * Returns a condition that fails the query if a file has no field ids, since DuckDB would read it as all
+ * nulls. Such files exist only in tables with a name mapping (`add_files` of Spark and PyIceberg), so other
+ * tables skip this footer check.
  */
 const idGuard = (plan: ScanPlan, paths: readonly string[]): string[] => {
   if (plan.table.metadata.properties['schema.name-mapping.default'] === undefined) return [];
@@ -237,14 +240,14 @@ const filesSql = (
   const keys = new Map(
     equalities.flatMap((del) => (del.equalityIds ?? []).map((id) => [id, equalityField(plan, id)])),
   );
-  // Equality columns that the schema no longer has are read beside it, under names of their own.
+  // Equality-delete columns that were dropped from the schema are read as extra columns with internal names.
   const hidden = [...keys.values()].filter((key) => !plan.schema.fields.some((field) => field.id === key.id));
   const conditions = idGuard(plan, paths);
   const byPosition = deletes
     .filter((del) => del.content === 'position-deletes')
     .map((del) => localPath(del.path));
   const locations = files.map(({ file }, n) => `(${quoteText(file.path)}, ${quoteText(paths[n] ?? '')})`);
-  // Not NOT EXISTS: with a join inside it, DuckDB would first copy all rows of the data files.
+  // An ANTI JOIN, because with a join inside NOT EXISTS, DuckDB would first copy all rows of the data files.
   const withoutDeleted =
     byPosition.length === 0
       ? ''

@@ -12,7 +12,7 @@ import {
 
 /** A change of a table's top-level columns. Files stay as they are: columns are found in them by id. */
 export type SchemaChange =
-  /** Old rows have null, so it cannot be required. */
+  /** Adds a column. It cannot be required, because existing rows have null. */
   | { readonly add: Column }
   | { readonly rename: string; readonly to: string }
   /** int → long, float → double, decimal(P, S) → more digits with the same scale. */

@@ -35,7 +35,7 @@ export type Field = { id: number; name: string; required: boolean; type: Type; d
 
 export type Schema = StructType & { 'schema-id': number; 'identifier-field-ids'?: number[] };
 
-/** A column as a person writes it: ids are given when the table is created. */
+/** A column type as written in a table definition. Field ids are assigned when the table is created. */
 export type ColumnType =
   | PrimitiveType
   | { readonly list: ColumnType }
@@ -45,7 +45,7 @@ export type ColumnType =
 export type Column = {
   readonly name: string;
   readonly type: ColumnType;
-  /** Null is refused. Default false. */
+  /** Whether nulls are rejected. Default: false. */
   readonly required?: boolean;
   readonly doc?: string;
 };
@@ -86,7 +86,10 @@ export const checkPrimitive = (text: string): PrimitiveType => {
   return decimal ? `decimal(${decimal.precision}, ${decimal.scale})` : (text as PrimitiveType);
 };
 
-/** Gives each column and nested field an id of `next()`, level by level as Java does: first the siblings, then what is inside them. */
+/**
+ * Assigns an id from `next()` to each column and nested field, in Java's order: siblings first, then their
+ * children.
+ */
 export const assignIds = (columns: readonly Column[], next: () => number): Field[] => {
   const names = columns.map(({ name }) => name);
   const twice = names.find(
@@ -149,7 +152,7 @@ export const childrenOf = (type: Type): Field[] => {
 export type FoundField = Field & {
   /** Names from the top, for example `['address', 'street']`. */
   readonly path: readonly string[];
-  /** Inside a list or a map: many values a row, so no bounds. */
+  /** True inside a list or map, where a row has many values and the field has no bounds. */
   readonly repeated: boolean;
 };
 
@@ -168,7 +171,10 @@ export const fieldsById = (schema: StructType): Map<number, FoundField> => {
   return found;
 };
 
-/** A top-level column by name. @throws Error that lists the columns there are. */
+/**
+ * Returns a top-level column by name.
+ * @throws Error listing the existing columns
+ */
 export const columnNamed = (schema: StructType, name: string): Field => {
   const field = schema.fields.find((candidate) => candidate.name === name);
   if (!field) {

@@ -9,8 +9,9 @@ import { assignIds, columnNamed, type Schema } from './schema.ts';
 const firstPartitionId = 1000;
 
 /**
- * The metadata of a new, empty table of format version 2.
- * @throws Error for a column that is there twice, an unknown type, or a transform that does not take its column
+ * Returns the metadata of a new, empty table of format version 2.
+ * @throws Error for a duplicate column, an unknown type, or a transform that does not support its column's
+ * type
  */
 export const newTableMetadata = (definition: TableDefinition, location: string, now: Date): TableMetadata => {
   let lastColumnId = 0;
@@ -92,7 +93,7 @@ const partitionField = (schema: Schema, by: PartitionBy, at: number): PartitionF
     throw new Error(`${by.column} is a ${source.type.type} and cannot partition a table`);
   }
   const name = by.name ?? (isIdentity ? source.name : `${source.name}${suffixes[kind] ?? `_${kind}`}`);
-  // Java refuses it too: a partition name is a column of the metadata tables, beside the table's own.
+  // Java rejects this too: partition fields appear in the metadata tables next to the table's own columns.
   const clash = schema.fields.find((field) => field.name === name);
   if (clash && !(isIdentity && clash.id === source.id)) {
     throw new Error(`partition field ${name} has the name of a column: give it another name`);

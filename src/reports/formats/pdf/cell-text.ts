@@ -3,13 +3,16 @@ export type FontName = 'Helvetica' | 'Helvetica-Bold' | 'DejaVu';
 /** A line of a cell as it is drawn. */
 export type Line = { readonly text: string; readonly font: FontName };
 
-/** Measures and breaks the texts of cells. */
+/** Measures a cell's text and wraps it into lines of the given width. */
 export type Typesetter = (text: string, font: 'Helvetica' | 'Helvetica-Bold', width: number) => Line[];
 
-/** The characters of WinAnsi, which the fonts that every reader has can draw without being embedded. */
+/** Matches text that has only WinAnsi characters, which the standard PDF fonts can draw without embedding. */
 const winAnsi = /^[\x20-\x7e\xa0-\xff€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]*$/;
 
-/** Controls, joiners, marks of direction and all else without a picture: shown, so that no text looks like another. */
+/**
+ * Matches controls, joiners, direction marks and other invisible characters. They are drawn as code points,
+ * so that different texts never look the same.
+ */
 const invisible = /[\p{Cc}\p{Default_Ignorable_Code_Point}\p{Zl}\p{Zp}]/u;
 
 const rightToLeft = /[\p{Script=Hebrew}\p{Script=Arabic}]+(?: [\p{Script=Hebrew}\p{Script=Arabic}]+)+/gu;
@@ -17,8 +20,9 @@ const rightToLeft = /[\p{Script=Hebrew}\p{Script=Arabic}]+(?: [\p{Script=Hebrew}
 type EmbeddedFont = { readonly font: { readonly hasGlyphForCodePoint: (code: number) => boolean } };
 
 /**
- * Texts in Helvetica; those with other characters in DejaVu Sans; a character that neither has, or that cannot be
- * seen, as its code point `‹U+1F468›`: nothing is lost without a sign. Lines break at spaces, else anywhere.
+ * Returns a typesetter that uses Helvetica, or DejaVu Sans for text that Helvetica lacks. An invisible or
+ * unsupported character is drawn as its code point (`‹U+1F468›`), so nothing is lost silently. Lines break at
+ * spaces if possible.
  */
 export const newTypesetter = (document: PDFKit.PDFDocument, size: number): Typesetter => {
   document.font('DejaVu');
@@ -39,7 +43,7 @@ export const newTypesetter = (document: PDFKit.PDFDocument, size: number): Types
       const visible = !invisible.test(character) && unicode.hasGlyphForCodePoint(code);
       drawn += visible ? character : `‹U+${code.toString(16).toUpperCase().padStart(4, '0')}›`;
     }
-    // The font's shaper turns each word of a right-to-left script; their order on the line is turned here.
+    // The font shaper reverses each word of a right-to-left script, but the word order must be reversed here.
     return drawn.replace(rightToLeft, (run) => run.split(' ').reverse().join(' '));
   };
   const breakLine = (text: string, font: FontName, width: number): Line[] => {
@@ -53,7 +57,7 @@ export const newTypesetter = (document: PDFKit.PDFDocument, size: number): Types
       if (character === ' ') space = at;
       used += widthOf(character, font);
       if (used <= width || at === from) continue;
-      // Back to the last space of this line, which is left out; without one, the line ends before this character.
+      // Break at the line's last space, which is dropped, or else before this character.
       const end = space > from ? space : at;
       lines.push({ text: characters.slice(from, end).join(''), font });
       from = space > from ? space + 1 : at;

@@ -2,7 +2,7 @@ import type { OutputColumn } from '../../rendering/query.ts';
 
 export type Layout = ReturnType<typeof layoutFor>;
 
-/** A4 in points. */
+/** A4 page size in points. */
 const [shortSide, longSide] = [595.28, 841.89];
 
 const weights: { readonly [Type in OutputColumn['type']]: number } = {
@@ -14,7 +14,7 @@ const weights: { readonly [Type in OutputColumn['type']]: number } = {
   json: 5,
 };
 
-/** The columns that are long or short whatever their type. */
+/** Relative widths of specific columns, which override the default for their type. */
 const byName: Readonly<Record<string, number>> = {
   area_id: 0.9,
   status_ordem: 1.2,
@@ -25,7 +25,10 @@ const byName: Readonly<Record<string, number>> = {
   versao: 0.8,
 };
 
-/** A4, upright for few columns and across for more; the width is shared by what columns usually hold. */
+/**
+ * Returns the A4 page layout: portrait for few columns, otherwise landscape. Column widths are proportional
+ * to their typical content.
+ */
 export const layoutFor = (columns: readonly OutputColumn[]) => {
   const isWide = columns.length > 5 || columns.some(({ type }) => type === 'json');
   const [width, height] = isWide ? [longSide, shortSide] : [shortSide, longSide];
@@ -41,7 +44,7 @@ export const layoutFor = (columns: readonly OutputColumn[]) => {
     padding,
     fontSize,
     lineHeight: fontSize * 1.28,
-    /** Of each column, without the padding. */
+    /** Column widths in points, excluding padding. */
     widths: shares.map((share) => ((width - 2 * margin) * share) / whole - 2 * padding),
   };
 };

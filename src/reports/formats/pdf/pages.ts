@@ -15,15 +15,15 @@ export type PdfHead = {
 
 type Structure = ReturnType<PDFKit.PDFDocument['struct']>;
 
-/** PDF/UA wants a heading cell to say what it heads; the typings lack the option. */
+/** PDF/UA requires a header cell to declare its scope. pdfkit's typings lack this option. */
 const columnHead: object = { scope: 'Column' };
 
 const colours = { ink: '#1a1a1a', faint: '#666666', rule: '#c8c8c8', head: '#e6ebf2', band: '#f6f7f9' };
 
 /**
- * Opens a tagged document with a table that flows over pages: heading, paragraphs, and one table a page with its own head, so that a screen reader knows
- * the columns wherever it is, and so that a page's tags can leave the memory when it is full. Heads and feet of the
- * page are marked as decoration.
+ * Opens a tagged PDF with a heading, paragraphs and a table that spans pages. Each page has its own table
+ * element and header row, so that screen readers always know the columns and a full page's tags can be freed.
+ * Page headers and footers are marked as artifacts.
  */
 export const openPages = (columns: readonly OutputColumn[], head: PdfHead) => {
   const layout = layoutFor(columns);
@@ -39,7 +39,8 @@ export const openPages = (columns: readonly OutputColumn[], head: PdfHead) => {
     info: { Title: head.title, Producer: 'Lastro', Creator: 'Lastro', CreationDate: head.asOf },
   });
   document.registerFont('DejaVu', fileURLToPath(import.meta.resolve('dejavu-fonts-ttf/ttf/DejaVuSans.ttf')));
-  // pdfkit hands out its thousands of small pieces without ever waiting: piped to a file they would pile up in memory.
+  // pdfkit emits thousands of small chunks without backpressure, so if piped to a file they would pile up in
+  // memory.
   const pieces: Uint8Array[] = [];
   document.on('data', (piece: Uint8Array) => pieces.push(piece));
   const root = document.struct('Document');
@@ -63,9 +64,9 @@ export const openPages = (columns: readonly OutputColumn[], head: PdfHead) => {
   return {
     row: (cells: readonly (string | null)[]): void => drawRow(state, cells),
     totals: (lines: readonly string[]): void => drawTotals(state, lines),
-    /** The bytes that were drawn since it was asked last. */
+    /** Returns the bytes produced since the previous call. */
     drawn: (): Uint8Array => Buffer.concat(pieces.splice(0)),
-    /** Closes the document. What it draws by that is still to be asked for. */
+    /** Ends the document. Call `drawn` afterwards for the remaining bytes. */
     end: async (): Promise<void> => {
       endTable(state);
       root.end();
@@ -86,12 +87,12 @@ type State = {
   readonly total: ReturnType<typeof pageTotal>;
   table: Structure | undefined;
   page: number;
-  /** Where the next thing is drawn. */
+  /** Vertical position of the next element, in points. */
   y: number;
   rows: number;
 };
 
-/** What pdfkit has and its typings lack. */
+/** pdfkit internals that its typings lack. */
 type Internals = {
   readonly _font: { readonly ref: () => unknown; readonly ascender: number };
   readonly page: { readonly xobjects: Record<string, unknown> };
@@ -103,8 +104,8 @@ type Internals = {
 const footSize = 7;
 
 /**
- * ` de 12` behind a page's number. It is known only at the end, when the pages have long left the memory: so each of them
- * shows the same form, and that is written last.
+ * Draws the total page count (` de 12`) after each page number. The total is known only after the pages have
+ * been flushed, so they all refer to one form XObject, which is written last.
  */
 const pageTotal = (document: PDFKit.PDFDocument) => {
   const inside = document.font('Helvetica') as unknown as Internals;
@@ -116,7 +117,7 @@ const pageTotal = (document: PDFKit.PDFDocument) => {
     Resources: { Font: { F: font.ref() } },
   });
   return {
-    /** Draws it on the present page. */
+    /** Draws the total on the current page. */
     draw: ({ x, y }: { x: number; y: number }): void => {
       inside.page.xobjects['Pages'] = form;
       const baseline = y + (font.ascender / 1_000) * footSize;
@@ -129,7 +130,7 @@ const pageTotal = (document: PDFKit.PDFDocument) => {
 
 const bottomOf = ({ height, margin }: Layout): number => height - margin - 14;
 
-/** A piece of text of the page; nothing of pdfkit's own flow, which would begin pages by itself. */
+/** Draws text at a fixed position, bypassing pdfkit's text flow, which would add pages by itself. */
 const put = (
   { document }: State,
   text: string,
@@ -142,7 +143,9 @@ const put = (
   document.text(text, at.x, at.y, { lineBreak: false });
 };
 
-/** What is no content: rules, bands, the heads and feet of pages. */
+/**
+ * Marks what `draw` draws as an artifact rather than content: rules, row shading, page headers and footers.
+ */
 const decorate = ({ document }: State, draw: () => void): void => {
   document.markContent('Artifact', { type: 'Pagination' });
   draw();
@@ -177,7 +180,7 @@ const startPage = (state: State): void => {
   });
 };
 
-/** The bank's logo and name. */
+/** Draws the bank's logo and name. */
 const drawLetterhead = (state: State, { name, logo }: Letterhead): void => {
   const { document, root, layout } = state;
   const height = 26;
@@ -238,7 +241,7 @@ const nextPage = (state: State): void => {
 const linesOf = (cells: readonly (readonly Line[])[]): number =>
   cells.reduce((most, lines) => Math.max(most, lines.length), 1);
 
-/** A row stays on one page; one that is taller than a page goes on on the next. */
+/** Draws a row, keeping it on one page unless it is taller than a page. */
 const drawRow = (state: State, texts: readonly (string | null)[]): void => {
   const { layout, typeset } = state;
   let cells = texts.map((text, at) => typeset(text ?? '', 'Helvetica', layout.widths[at] ?? 0));

@@ -8,23 +8,26 @@ import type { OutputColumn } from '../../rendering/query.ts';
 import { type OutputFile, rowTexts } from '../report-file.ts';
 import type { PdfHead } from './pages.ts';
 
-/** Rows of a PDF: some hundreds of pages. Nobody reads more on paper, and a reader program has to hold its pages. */
+/**
+ * Maximum rows in a PDF: several hundred pages. Nobody reads more on paper, and a PDF viewer must load all
+ * pages.
+ */
 export const pdfRowLimit = 20_000;
 
-/** What stands above the table on the first page. */
+/** The header above the table on a PDF's first page. */
 export type ReportHead = {
   readonly title: string;
-  /** `Período: …`, one line each. */
+  /** Header lines, such as `Período: …`. */
   readonly lines: readonly string[];
   readonly asOf: Date;
   readonly coverage: Coverage;
-  /** Of areas and companies, by their keys. */
+  /** Display names of areas and companies, by id. */
   readonly names: ReadonlyMap<string, string>;
   readonly letterhead?: Letterhead | undefined;
   readonly document?: DocumentNumber | undefined;
 };
 
-/** Of the desk and of the archive, for people, as the portal calls them. */
+/** Display labels for the order statuses of the desk and the archive, matching the portal's. */
 export const statusWords: Readonly<Record<string, string>> = {
   rascunho: 'Rascunho',
   em_processamento: 'Em análise',
@@ -45,8 +48,9 @@ export const statusWords: Readonly<Record<string, string>> = {
 };
 
 /**
- * PDF on A4: a head on the first page, the table's head on every page, page numbers, totals at the end; numbers and
- * times in pt-BR, times of Brasília. Pages are written as they fill, so memory does not grow with the rows.
+ * Writes an A4 PDF with a title block, a table header on every page, page numbers and final totals. Numbers
+ * are in pt-BR format and times in Brasília time. Pages are written as they fill, so memory does not grow
+ * with the rows.
  * @throws ReportTooLargeError above `pdfRowLimit`
  */
 export const writePdf = async (file: OutputFile, head: ReportHead): Promise<number> => {
@@ -55,7 +59,7 @@ export const writePdf = async (file: OutputFile, head: ReportHead): Promise<numb
       `the report has ${file.expectedRows} rows, but the PDF limit is ${pdfRowLimit}; request CSV, which has no limit, or a shorter period`,
     );
   }
-  // Fonts and their shaping are much code, which only this format needs.
+  // Imported lazily: the font and shaping code is large, and only PDF needs it.
   const { openPages } = await import('./pages.ts');
   const pages = openPages(file.columns, pdfHead(head));
   const words = file.columns.map(({ name }) => wordsOf(name, head));
@@ -82,7 +86,7 @@ export const writePdf = async (file: OutputFile, head: ReportHead): Promise<numb
   return rows;
 };
 
-/** What people read in place of a key. */
+/** Returns a function that maps a column's keys to display names, or undefined if the column has none. */
 const wordsOf = (
   column: string,
   { names }: Pick<ReportHead, 'names'>,
@@ -132,10 +136,13 @@ const cellText = ({ name, type }: OutputColumn): string => {
   }
 };
 
-/** Orders, and how many have each status. A kind may have several rows for one order, or none. */
+/**
+ * Returns the closing lines: the number of orders, in total and per status. An order may have several rows,
+ * or none.
+ */
 const totals = async ({ connection, rows, columns, expectedRows }: OutputFile): Promise<string[]> => {
   const [relation = ''] = rows.split(' ');
-  // Rows that are totals have counted their orders.
+  // In a totals report, each row already has a count of orders.
   const count = columns.some(({ name }) => name === 'ordens') ? 'sum(ordens)' : 'count(DISTINCT ordem_id)';
   const found = await allRows(
     connection,
