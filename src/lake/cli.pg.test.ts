@@ -53,7 +53,7 @@ const json = async (...args: string[]): Promise<unknown> =>
   JSON.parse((await lastro([...args, '--json'])).stdout);
 
 describe('lastro sql', () => {
-  it('answers with a table, JSON or CSV', async () => {
+  it('prints query results as a table, JSON or CSV', async () => {
     const query =
       'SELECT dia, count(*) AS n, sum(valor) AS v FROM desk.ordens WHERE ordem_id < 3 GROUP BY ALL ORDER BY dia';
     const table = await lastro(['sql', query]);
@@ -74,7 +74,7 @@ describe('lastro sql', () => {
     expect((await lastro(['sql', '-', '--csv'], { stdin: 'SELECT 1 AS um;\n' })).stdout).toBe('um\r\n1\r\n');
   });
 
-  it('shows a thousand rows of a table unless told, and says so', async () => {
+  it('truncates table output at 1,000 rows by default and reports the truncation', async () => {
     const table = await lastro(['sql', 'SELECT * FROM desk.ordens']);
     expect(table.stdout.split('\n')).toHaveLength(1_003);
     expect(table.stderr).toMatch(/^\(1000 rows, truncated/);
@@ -82,7 +82,7 @@ describe('lastro sql', () => {
     expect(await json('sql', 'SELECT * FROM desk.ordens', '--max-rows', '7')).toHaveLength(7);
   });
 
-  it('writes files', async () => {
+  it('writes results to the --output file and rejects an unsupported format', async () => {
     const file = join(home, 'ordens.csv');
     expect(
       (await lastro(['sql', 'SELECT ordem_id FROM desk.ordens WHERE ordem_id = 5', '--output', file])).stderr,
@@ -93,7 +93,7 @@ describe('lastro sql', () => {
     });
   });
 
-  it('exits with 2 for a wrong query, 1 for one that could not be answered', async () => {
+  it('exits with 2 for an invalid query, and with 1 on a timeout or interruption', async () => {
     await expect(lastro(['sql', 'SELECT valr FROM desk.ordens'])).rejects.toMatchObject({
       name: expect.stringMatching(/^(Expected|Query|QueryTimeout)Error$/) as string,
       exitCode: 2,
@@ -117,7 +117,7 @@ describe('lastro sql', () => {
     });
   });
 
-  it('asks Trino where the settings say so, without a database', async () => {
+  it('queries Trino when configured to, without a database', async () => {
     const trino = await startTrinoStandIn(() => ({
       columns: [{ name: 'n', type: 'bigint' }],
       pages: ['[[9007199254740993]]'],
@@ -149,13 +149,13 @@ describe('lastro sql', () => {
 });
 
 describe('lastro tables and table', () => {
-  it('list what is there', async () => {
+  it('lists tables with their row and snapshot counts', async () => {
     expect(await json('tables')).toMatchObject([{ table: 'desk.ordens', rows: 3_000, snapshots: 2 }]);
     expect((await lastro(['tables'])).stdout).toMatch(/desk\.ordens +3000/);
     expect((await lastro(['tables', 'nothing'])).stderr).toBe('(no tables)\n');
   });
 
-  it('show one in full', async () => {
+  it("shows a table's schema, partitions and snapshots", async () => {
     expect(await json('table', 'desk.ordens')).toMatchObject({
       name: 'desk.ordens',
       rows: 3_000,
@@ -182,7 +182,7 @@ describe('lastro tables and table', () => {
     await expect(lastro(['table', 'ordens'])).rejects.toMatchObject({ exitCode: 2 });
   });
 
-  it('are kept in order: rollback, compact, expire, orphans', async () => {
+  it('maintains a table with rollback, compact, expire and orphans', async () => {
     const count = async (): Promise<unknown> =>
       json('sql', 'SELECT count(*) AS n, sum(ordem_id) AS s FROM desk.ordens');
     expect(await json('table', 'rollback', 'desk.ordens', '--to', snapshots[0] ?? '')).toEqual({

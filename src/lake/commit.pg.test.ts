@@ -44,7 +44,7 @@ it('rolls the tables back if the rest of the transaction fails', async () => {
   expect(await fixture.rows('atomic.a')).toEqual([]);
 });
 
-it('refuses two changes of one table under one id, of which the second would be dropped', async () => {
+it('rejects two changes to one table under the same commit id', async () => {
   const change = await oneRow('twice.a');
   await expect(commit(deps, { fence: 'none', id: 'c1' }, [change, change])).rejects.toThrow('its own id');
 });

@@ -51,7 +51,7 @@ afterAll(async () => {
 });
 
 describe('a lake on S3 and Glue', () => {
-  it('is read through local copies, fetched once and bounded', async () => {
+  it('reads tables through a size-limited local cache that downloads each file once', async () => {
     const table = await loadTable(lake, 'aws.t');
     const files = await tableFiles(lake, table);
     expect(files).toHaveLength(5);

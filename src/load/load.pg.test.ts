@@ -14,11 +14,11 @@ afterAll(() => t.close());
 const rollBack = ({ runId }: { runId: string | null }) => t.lastro(['load', 'rollback', runId ?? '']);
 const tables = async (): Promise<string> => (await t.lastro(['tables', '--json'])).stdout;
 
-describe('appending', () => {
+describe('appending loads', () => {
   const text =
     'Carteira de março\r\n\r\nNº Contrato;CPF;Valor (R$);Emissão\r\n007;123456797;1.250,50;05/03/26\r\n008;99000020166;25.000;20/11/26\r\nTotal;;26.250,50;\r\n';
 
-  it('reads a Brazilian export, says what it assumed, and adds nothing the second time', async () => {
+  it('reads a Brazilian export, reports its assumptions, and skips a second copy', async () => {
     const file = await t.file('carteira [1].csv', Buffer.from(text, 'latin1'));
     const first = await t.load(file, 'a.carteira');
     expect(typesOf(first)).toEqual([
@@ -45,7 +45,7 @@ describe('appending', () => {
     });
   });
 
-  it('quarantines JSON that cannot be stored as it was meant', async () => {
+  it('quarantines JSON records with conflicting keys or invalid Unicode', async () => {
     const lines = ['{"id":1,"id":1}', '{"id":2,"id":3}', String.raw`{"id":4,"nome":"a\ud800"}`, '{"id":5}'];
     const { rows, files } = await t.load(await t.file('odd.ndjson', lines.join('\n')), 'a.json');
     expect(rows).toBe(2);
@@ -55,7 +55,7 @@ describe('appending', () => {
     ]);
   });
 
-  it('previews without changing anything', async () => {
+  it('previews a load with --dry-run without changing anything', async () => {
     const { stdout } = await t.lastro([
       'load',
       await t.file('dry.csv', text),
@@ -161,8 +161,8 @@ describe('appending', () => {
   });
 });
 
-describe('replacing and upserting', () => {
-  it('replaces, and a rollback brings the old rows back', async () => {
+describe('replacing and upserting loads', () => {
+  it("replaces a table's rows, and restores them on rollback", async () => {
     const [old, next] = [await t.file('old.csv', 'id\n1\n2\n'), await t.file('next.csv', 'id\n3\n')];
     const first = await t.load(old, 'b.replaced');
     const second = await t.load(next, 'b.replaced', '--replace');
@@ -235,7 +235,7 @@ describe('large files', () => {
     (_, id) => `${id};${id},50;${id % 7};${'x'.repeat(130)}\n`,
   ).join('');
 
-  it('takes the types from all rows, and quarantines an odd row with its line', async () => {
+  it('infers types from all rows, and quarantines an invalid row with its line number', async () => {
     const plain = await t.load(await t.file('big.csv', `id;valor;n;texto\n${body}`), 'c.plain');
     expect(typesOf(plain)).toEqual(['id long', 'valor decimal(18,2)', 'n long', 'texto string']);
     const odd = await t.load(
@@ -254,7 +254,7 @@ describe('timestamps with more than six decimals', () => {
   it.each([
     ['small', 1],
     ['large', 30_000],
-  ])('cuts them in a %s file, with a note', async (name, count) => {
+  ])('truncates timestamps to microseconds in a %s file, with a note', async (name, count) => {
     const plain = `1,2026-03-05 10:00:00.123456,${'x'.repeat(130)}\n`.repeat(count);
     const file = await t.file('ticks.csv', `id,at,text\n${plain}2,2026-03-05 10:00:00.1234569,x\n`);
     const summary = await t.load(file, `d.${name}`);
@@ -265,7 +265,7 @@ describe('timestamps with more than six decimals', () => {
     ]);
   });
 
-  it('has no note if only zeros are cut', async () => {
+  it('adds no note if only trailing zeros are truncated', async () => {
     const file = await t.file('zeros.csv', 'id,at\n1,2026-03-05 10:00:00.1230000\n');
     expect(noteOf(await t.load(file, 'd.zeros'))).toBe('');
   });

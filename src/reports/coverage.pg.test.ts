@@ -44,8 +44,8 @@ const rowsOf = async (report: ReportView, as?: string): Promise<Record<string, u
     .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
-describe('a report', () => {
-  it('holds the orders of today, of those who may see them, and says what it covers', async () => {
+describe('report coverage', () => {
+  it('includes the current orders that the requester may see, and states its coverage', async () => {
     const order = await desk.decide(
       orderOf('alone', { contractId: 'ctr-9', metadata: { valor: 12345678901234567890n.toString() } }),
     );
@@ -113,7 +113,7 @@ describe('a report', () => {
       expect(page).toContain(text);
   });
 
-  it('shows every part of an order of today, with the date of Brasília', async () => {
+  it("reports a current order's events, rules, metadata and participants, in Brasília time", async () => {
     const { orderKey } = await desk.decide(orderOf('alone', { metadata: { canal: 'agência 7' } }));
     const part = (kind: string) => ask({ kind, parameters: { orderId: orderKey } });
     expect((await part('order-events')).rows).toBeGreaterThanOrEqual(2);
@@ -129,8 +129,8 @@ describe('a report', () => {
   });
 });
 
-describe('a document', () => {
-  it('is confirmed to whoever has its code, without its data', async () => {
+describe('document verification', () => {
+  it('verifies a PDF report by its code, without revealing its data', async () => {
     const { orderKey } = await desk.decide(orderOf('alone'));
     await desk.db.query(`UPDATE envelopes SET data_criacao = '2026-08-01T02:00:00Z' WHERE envelope_id = $1`, [
       orderKey,

@@ -74,8 +74,8 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-describe('30 requests at once, of 6 clients', () => {
-  it('are all made, in turns, within their bounds; one more of each client is refused', async () => {
+describe('fairness between clients', () => {
+  it('completes 30 reports of 6 clients in fair order within the concurrency limits, and rejects any more', async () => {
     const clients = await Promise.all(Array.from({ length: 6 }, (_, n) => client(n)));
     const answers = await Promise.all(
       clients.flatMap((one) => Array.from({ length: openPerClient }, (_, n) => ask(one, n))),
@@ -106,7 +106,7 @@ describe('30 requests at once, of 6 clients', () => {
     }
   });
 
-  it('do not hold up a client that comes later with one', async () => {
+  it("does not let one client's backlog delay another client's single report", async () => {
     const [greedy, modest] = [await client(30), await client(31)];
     for (let n = 0; n < openPerClient; n++) expect((await ask(greedy, n)).status).toBe(202);
     const before = begun.length;

@@ -49,8 +49,8 @@ const audited = async (resource: string) => {
   return rows.map(({ acao, quem, detalhe }) => ({ acao, quem, ...(JSON.parse(detalhe) as object) }));
 };
 
-describe('a report', () => {
-  it('is asked for, made, downloaded over a link that lives for minutes, and ends by policy', async () => {
+describe('the report lifecycle', () => {
+  it('produces a requested report, serves it through a short-lived link, and expires it', async () => {
     const asked = await ask(eventsOf('ord-1'), { wait: 0 });
     expect(asked.status).toBe(202);
     expect(asked.headers.get('retry-after')).toBe('2');
@@ -115,7 +115,7 @@ describe('a report', () => {
     });
   });
 
-  it('is refused with every violation at once', async () => {
+  it('rejects an invalid request with all its violations at once', async () => {
     const answer = await ask({
       kind: 'order-events',
       format: 'docx',
@@ -140,7 +140,7 @@ describe('a report', () => {
     expect((await ask(eventsOf('ord-1'), { wait: 11 })).status).toBe(422);
   });
 
-  it('is cancelled while it is made, and never after its end; a small one is answered at once with ?wait=', async () => {
+  it('cancels a running report but not a completed one, and returns a small one at once with ?wait=', async () => {
     during = (_, options) => pause(60_000, options);
     const { status, body } = await ask(eventsOf('ord-4'), { wait: 1 });
     expect(status).toBe(202);
@@ -162,7 +162,7 @@ describe('a report', () => {
     );
   });
 
-  it('of an equal request is not made twice within its time, unless the rights differ', async () => {
+  it('reuses the file of a recent identical request, unless the rights differ', async () => {
     const first = await ask(eventsOf('ord-6'));
     const before = maker.made.length;
     const again = await ask(eventsOf('ord-6', { purpose: 'Outra finalidade' }), { wait: 0 });
@@ -184,7 +184,7 @@ describe('a report', () => {
     expect(unmasked.body.sha256).not.toBe(masked.body.sha256);
   });
 
-  it('is one, however many requests carry its key at once', async () => {
+  it('creates one report for concurrent requests with the same idempotency key', async () => {
     const headers = { 'idempotency-key': randomUUID() };
     const answers = await Promise.all(
       Array.from({ length: 6 }, () => ask(eventsOf('ord-7'), { wait: 0, headers })),
@@ -201,7 +201,7 @@ describe('a report', () => {
     });
   });
 
-  it('is in its owner’s list, newest first, page by page, until its notice is read', async () => {
+  it('lists the owner’s reports newest first, with pagination and an unread filter', async () => {
     const as = await desk.token('CRD02', 'reports:read reports:write');
     const ids: string[] = [];
     for (const order of ['a', 'b', 'c']) ids.unshift((await ask(eventsOf(order), { as })).body.reportId);
@@ -223,8 +223,8 @@ describe('a report', () => {
   });
 });
 
-describe('somebody else’s report', () => {
-  it('is not there: not to be seen, cancelled, read or downloaded', async () => {
+describe('another user’s report', () => {
+  it('returns 404 when another user gets, cancels, marks or downloads a report', async () => {
     const { reportId } = (await ask(eventsOf('ord-9'))).body;
     const other = await desk.token('CRD02', 'reports:read reports:write');
     const client = await mintToken({
@@ -248,8 +248,8 @@ describe('somebody else’s report', () => {
   });
 });
 
-describe('the limits of a client', () => {
-  it('are told with when to try again, and what is open is counted exactly', async () => {
+describe('per-client limits', () => {
+  it('enforces the open and daily limits exactly, with 429 and Retry-After', async () => {
     during = (_, options) => pause(60_000, options);
     const as = await desk.token('CAM01', 'reports:read reports:write');
     const answers = await Promise.all(

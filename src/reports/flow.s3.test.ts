@@ -35,7 +35,7 @@ fault = () => undefined;
 
 const filesIn = (): string[] => [...s3.objects.keys()].filter((key) => key.includes('/reports/'));
 
-describe('reports whose files lie in S3', () => {
+describe('reports stored in S3', () => {
   let desk: Desk;
   let as: string;
   beforeAll(async () => {
@@ -56,7 +56,7 @@ describe('reports whose files lie in S3', () => {
     return answer.headers.get('location') ?? '';
   };
 
-  it('are stored there, and read over a link of S3 that holds for its minutes and its object alone', async () => {
+  it('serves a report through a presigned S3 link that expires and is valid for one object only', async () => {
     const report = await ask('ord-1');
     expect(report).toMatchObject({ status: 'completed', rows: 10 });
     expect(filesIn()).toEqual([`banco/desk/reports/${report.reportId}/1.csv`]);
@@ -76,7 +76,7 @@ describe('reports whose files lie in S3', () => {
     expect((await fetch(link)).status).toBe(403);
   });
 
-  it('leave it when their time is over', async () => {
+  it("deletes an expired report's file from S3", async () => {
     const report = await ask('ord-3');
     const link = await linkTo(report);
     await desk.db.query(`UPDATE relatorios SET expira_em = now() WHERE relatorio_id = $1`, [report.reportId]);
@@ -93,7 +93,7 @@ describe('reports whose files lie in S3', () => {
     });
   });
 
-  it('are whole where S3 fails and loses answers', async () => {
+  it('stores complete files despite S3 errors and lost responses', async () => {
     fault = ({ count }) => (count % 3 === 0 ? 503 : count % 4 === 0 ? 'lost' : undefined);
     for (let n = 0; n < 4; n++) {
       const report = await ask(`faults-${n}`);
@@ -109,7 +109,7 @@ describe('reports whose files lie in S3', () => {
   });
 });
 
-describe('a large report on its way to S3', () => {
+describe('multipart upload of a large report', () => {
   /** Large enough for a two-part upload. */
   const bytes = Buffer.alloc(9 * 1024 * 1024, 'lastro,');
 
@@ -132,7 +132,7 @@ describe('a large report on its way to S3', () => {
     },
   };
 
-  it('that is cancelled leaves neither an object nor the parts of an upload', async () => {
+  it('leaves no object or unfinished upload after a report is cancelled', async () => {
     const fixture = await openReportFixture();
     const opened = await openStore('s3://banco/room', {
       s3: { region: s3.region, endpoint: s3.endpoint, credentials: s3.credentials },

@@ -51,8 +51,8 @@ const isStored = (key: string): Promise<boolean> =>
     },
   );
 
-describe('files past their time', () => {
-  it('end with their rows, but for those that another report still has', async () => {
+describe('expired report files', () => {
+  it("deletes an expired report's file, unless another report still uses it", async () => {
     const old = await made('a', 'ord-1');
     const fresh = await made('a', 'ord-2');
     const principal = {
@@ -88,7 +88,7 @@ describe('files past their time', () => {
     expect(await keep()).toMatchObject({ expired: 0 });
   });
 
-  it('go later where the run was killed between row and object', async () => {
+  it('deletes the file as an orphan if cleanup was killed after updating the row', async () => {
     const { id, key } = await made('a', 'ord-3');
     await fixture.deps.db.query(
       `UPDATE relatorios SET status_relatorio = 'expirado' WHERE relatorio_id = $1`,
@@ -99,8 +99,8 @@ describe('files past their time', () => {
   });
 });
 
-describe('objects that no report has', () => {
-  it('are removed where they can never be committed, and left where they can', async () => {
+describe('orphaned objects', () => {
+  it('removes the objects of dead executions, and keeps those that can still be committed', async () => {
     const running = await fixture.place('b', 'ord-1');
     await fixture.deps.db.query(
       `UPDATE relatorios SET status_relatorio = 'em_andamento', execucao = 2
@@ -120,7 +120,7 @@ describe('objects that no report has', () => {
     expect(await Promise.all(gone.map(isStored))).toEqual([false, false]);
   });
 
-  it('of reports that this database does not know are left until they are older than any file that is kept', async () => {
+  it('keeps the files of unknown reports until they are older than the retention period', async () => {
     const key = 'reports/rpt_01ARZ3NDEKTSV4RRFFQ69G5FAV/1.csv';
     await fixture.store.put(key, 'x');
     expect(await orphans()).toBe(0);
@@ -130,8 +130,8 @@ describe('objects that no report has', () => {
   });
 });
 
-describe('turns that were lost', () => {
-  it('are given again for what waits and for claims that ran out', async () => {
+describe('lost jobs', () => {
+  it('queues new jobs for waiting reports and expired claims', async () => {
     const waiting = await fixture.place('c', 'ord-1');
     fixture.turns.splice(0);
     expect((await keep()).turns).toBe(1);
@@ -144,8 +144,8 @@ describe('turns that were lost', () => {
   });
 });
 
-describe('rows past their time', () => {
-  it('name nobody any more, and are found by who knows the person', async () => {
+describe('old report rows', () => {
+  it('pseudonymizes the CPFs in old requests, which can still be found by person', async () => {
     const cpf = '52998224725';
     const { db } = fixture.deps;
     const forget = () => pseudonymizeRequests({ ...fixture.deps, limits: reportLimits, idOf: () => 'pes_1' });
@@ -167,7 +167,7 @@ describe('rows past their time', () => {
     expect(await issuedReports(db, cpf, 'pes_1')).toMatchObject([{ reportId: id }]);
   });
 
-  it('are removed a year after their end, files long gone', async () => {
+  it("deletes a report's row a year after it finished", async () => {
     const { id } = await made('d', 'ord-1');
     const age = (days: number) =>
       fixture.deps.db.query(
@@ -184,8 +184,8 @@ describe('rows past their time', () => {
   });
 });
 
-describe('reports that may hold an order', () => {
-  it('are those over its area and period, unless they are about another order alone', async () => {
+describe('reportsThatMayContain', () => {
+  it("finds the reports that cover an order's area and period, except those only about another order", async () => {
     const area = { kind: 'area-orders', parameters: { areaId: 'CRD01' } };
     const placed = async (change: object) => {
       const id = await fixture.place('e', 'ord-1', change);

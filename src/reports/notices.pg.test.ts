@@ -63,8 +63,8 @@ const mailed = (id: string) =>
     return found.length > 0 ? found : undefined;
   });
 
-describe('the end of a report', () => {
-  it('is told by e-mail with a link and by webhook, never with the data', async () => {
+describe('report notifications', () => {
+  it("notifies completion by e-mail and webhook, without the report's data", async () => {
     const done = await ask('ord-1', 'done');
     const [mail, ...more] = await mailed(done.reportId);
     expect(more).toEqual([]);
@@ -84,7 +84,7 @@ describe('the end of a report', () => {
     expect(pulled.body.messages).toEqual([]);
   });
 
-  it('is told where it failed, too', async () => {
+  it('notifies a failed report too', async () => {
     const failed = await ask('too-large', 'failed');
     expect(failed).toMatchObject({ status: 'failed', failure: { reason: 'too_large' } });
     expect(await mailed(failed.reportId)).toMatchObject([{ subject: 'Seu relatório não pôde ser gerado' }]);
@@ -93,7 +93,7 @@ describe('the end of a report', () => {
     ]);
   });
 
-  it('is told once, though the mail server refuses at first and the job comes again', async () => {
+  it('sends one e-mail even if the mail server rejects the first attempt and the job is redelivered', async () => {
     post.mail.refuse(1);
     const done = await ask('ord-2', 'again');
     await eventually('a failed try', async () => {
@@ -120,7 +120,7 @@ describe('the end of a report', () => {
     expect(await mailed(done.reportId)).toHaveLength(1);
   });
 
-  it('is told once by twins of one job, and again under the same Message-ID by one that was killed', async () => {
+  it('sends one e-mail for duplicate jobs, and resends with the same Message-ID after a crash', async () => {
     const { db, clock, log } = desk.parts;
     await db.query(
       `INSERT INTO emails (email_id, destinatario, assunto, corpo, criado_em)

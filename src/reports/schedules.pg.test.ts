@@ -43,7 +43,7 @@ const makeDue = (id: string) =>
     id,
   ]);
 
-it('asks for one report a turn, also where two do it at once or the schedule could not move on', async () => {
+it('submits one report per occurrence, even with concurrent runs or a schedule that did not advance', async () => {
   const { status, body } = await schedule();
   expect(status).toBe(201);
   expect(body.next).toMatch(/-01T09:00:00.000Z$/);
@@ -63,7 +63,7 @@ it('asks for one report a turn, also where two do it at once or the schedule cou
   expect(await list()).toEqual([]);
 });
 
-it('refuses what would never be made, and says why a turn made nothing', async () => {
+it('rejects invalid schedules, and records why an occurrence produced no report', async () => {
   const foreign = { ...report, parameters: { areaId: 'CRD02' } };
   expect((await schedule({ report: foreign })).status).toBe(403);
   expect((await schedule({ until: inDays(800) })).status).toBe(422);
@@ -87,7 +87,7 @@ it('refuses what would never be made, and says why a turn made nothing', async (
   ]);
 });
 
-it('has a queue of its own, so that thousands at six in the morning hold up nothing else', async () => {
+it('submits scheduled reports on their own queue, apart from housekeeping', async () => {
   await desk.db.query('DELETE FROM relatorios_programados');
   await makeDue((await schedule({ days: 7 })).body.scheduleId);
   const before = (await requests()).length;
@@ -110,7 +110,7 @@ it('has a queue of its own, so that thousands at six in the morning hold up noth
   stop();
 });
 
-it('asks for the others where one fails for a technical reason, and for that one a minute later', async () => {
+it('continues with other schedules after one fails, and retries it on the next run', async () => {
   await desk.db.query('DELETE FROM relatorios_programados');
   for (const { body } of [await schedule(), await schedule()]) await makeDue(body.scheduleId);
   const { jobs } = desk.parts.reports;

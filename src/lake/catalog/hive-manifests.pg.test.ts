@@ -59,7 +59,7 @@ const countOf = async (locations: readonly string[]): Promise<unknown> => {
   return Number(row?.n);
 };
 
-it('names the live files of each partition, also after a compaction, and no others', async () => {
+it('lists exactly the live files of each partition in Hive manifests, also after a compaction', async () => {
   await test.create(name, {
     columns: [
       { name: 'ordem_id', type: 'long' },
@@ -113,7 +113,7 @@ MSCK REPAIR TABLE \`desk\`.\`ordens_hive\`;
   expect(await manifests()).toEqual(new Map());
 });
 
-it('follows the commits of the commands that make them', async () => {
+it('updates Hive manifests when a command commits, and removes them with --off', async () => {
   const env = { LASTRO_HOME: join(test.folder, 'home') };
   const open = () => openConfiguredLake({ config: parseConfig(env), pool: database.pool });
   const made = await open();
@@ -151,7 +151,7 @@ const rowsShown = async (lake: Lake, key: string): Promise<unknown> => {
   return text === '' ? 0 : countOf(text.split('\n'));
 };
 
-it('are written by a worker each minute: after its own commits, those of others, and of commands that were killed', async () => {
+it("refreshes Hive manifests in the worker's minute job, including commits of killed processes", async () => {
   const env = { LASTRO_HOME: join(test.folder, 'minutes') };
   const open = () => openConfiguredLake({ config: parseConfig(env), pool: database.pool });
   const queues = lakeQueues.map((queue) => ({ ...queue }));
@@ -178,7 +178,7 @@ it('are written by a worker each minute: after its own commits, those of others,
   await worker.close();
 }, 90_000);
 
-it('are never left older than their table, however many publish at once, and one failure does not stop the others', async () => {
+it('keeps Hive manifests current under concurrent publishers, and continues after one table fails', async () => {
   await keptTable(test.lake, 'desk.busy');
   const table = { namespace: 'desk', name: 'busy' };
   const publishers = Array.from({ length: 4 }, () => openHivePublisher(test.lake));

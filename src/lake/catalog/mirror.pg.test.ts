@@ -39,8 +39,8 @@ const open = () => {
 const columns = [{ name: 'n', type: 'long' }] as const;
 const change = (lake: Lake, name: string, value: string) => setProperties(lake, name, { value });
 
-describe('a mirror of the catalog in Glue', () => {
-  it('shows what was committed, also with a transaction, and nothing of what was rolled back', async () => {
+describe('the Glue catalog mirror', () => {
+  it('publishes committed changes to Glue, and none that were rolled back', async () => {
     const { lake, publishChanged, to } = open();
     await transaction(
       database.pool,
@@ -59,7 +59,7 @@ describe('a mirror of the catalog in Glue', () => {
     expect(await to.list()).toEqual([{ namespace: 'm', name: 'a' }]);
   });
 
-  it('comes right after Glue was away, after lost answers, and after a publisher that died', async () => {
+  it('catches up after a Glue outage, lost responses and a crashed publisher', async () => {
     const { lake, publishChanged, to } = open();
     await createTable(lake, 'm.b', { columns });
     glue.fault = () => 'reset';
@@ -90,7 +90,7 @@ describe('a mirror of the catalog in Glue', () => {
     expect((await to.list()).map(({ name }) => name)).toContain('foreign');
   });
 
-  it('leaves what another engine committed through Glue, and says so', async () => {
+  it('reports a commit that another engine made through Glue, and does not overwrite it', async () => {
     const { lake, publishChanged, to } = open();
     const name = { namespace: 'm', name: 'written' };
     await createTable(lake, 'm.written', { columns });
@@ -106,7 +106,7 @@ describe('a mirror of the catalog in Glue', () => {
     await to.swap(name, { from: await to.load(name), to: null });
   });
 
-  it('never goes back, however many publish at once', async () => {
+  it('never publishes an older pointer when publishers run concurrently', async () => {
     const { lake, to } = open();
     await createTable(lake, 'm.busy', { columns });
     const publishers = Array.from({ length: 4 }, open);
@@ -118,7 +118,7 @@ describe('a mirror of the catalog in Glue', () => {
     }
   });
 
-  it('shows its own tables also beside an entry of others that is broken', async () => {
+  it("publishes its own tables despite another team's broken Glue entry", async () => {
     const { lake, mirror, to } = open();
     const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
     const client = new GlueClient({ region: 'sa-east-1', endpoint: glue.endpoint, credentials });

@@ -40,7 +40,7 @@ const run = promisify(execFile);
 const root = join(import.meta.dirname, '../../..');
 
 describe.skipIf(!hasSeaweed())(
-  'on a real Trino of two nodes and a real S3 server (needs `weed` of SeaweedFS)',
+  'a real two-node Trino cluster with a real S3 server (needs `weed` of SeaweedFS)',
   () => {
     const opened = new AsyncDisposableStack();
     let database: TestDatabase;
@@ -93,13 +93,13 @@ describe.skipIf(!hasSeaweed())(
       return await compactTable({ ...fixture.deps, lake, session }, name);
     };
 
-    it("equals the source's truth for any page size, cap, order, hole and repetition", async () => {
+    it('builds silver equal to the source for any page size, cap, order, gap and repetition', async () => {
       const before = statements.length;
       await silverEqualsTruth(fixture, 3, 49);
       expect(statements.length).toBeGreaterThan(before);
     }, 1_800_000);
 
-    it('gives the rows of DuckDB for every built-in pipeline', async () => {
+    it('produces the same rows as DuckDB for every built-in pipeline', async () => {
       await using own = new AsyncDisposableStack();
       const now = '2026-06-24T05:00:00Z';
       const sandbox = await startSandbox({ port: 0, home, companies: 1, clock: () => new Date(now) });
@@ -167,7 +167,7 @@ describe.skipIf(!hasSeaweed())(
     ];
 
     it.each(layouts)(
-      'merges random changes into a %s table, taking turns with DuckDB, and compacts it',
+      'merges random changes into a %s table, alternating with DuckDB, and compacts it',
       async (name, more) => {
         const table = changingTable(fixture, name, more);
         // In a large table DuckDB writes delete files too.
@@ -230,7 +230,7 @@ describe.skipIf(!hasSeaweed())(
       ]);
     });
 
-    it("refreshes a domain that is written in Trino's dialect", async () => {
+    it("refreshes a SQL model written in Trino's dialect", async () => {
       const inbox = await consolidateFixture(database.pool);
       opened.defer(inbox.close);
       const sql =
@@ -249,7 +249,7 @@ describe.skipIf(!hasSeaweed())(
       expect(await fixture.rows('kconnect.numeros', 'n')).toEqual([{ n: '1' }, { n: '2' }]);
     });
 
-    it('is listed and read by PyIceberg and Trino through the REST catalog, as far as the token may see', async () => {
+    it('lets PyIceberg and Trino list and read the tables that a token permits through the REST catalog', async () => {
       const { TRANSFORM_ENGINE: _, DATABASE_URL: __, ...env } = cluster.env;
       const desk = await openDesk({ env, worker: false, database: { ...database, drop: async () => {} } });
       opened.defer(desk.close);

@@ -34,7 +34,7 @@ it('shows intervals and holes, as a table and as JSON', async () => {
   expect(await lastro('--source', 'nothing', '--json')).toBe('[]\n');
 });
 
-it('answers with 1 to --check where something is missing, with 2 to a wrong call', async () => {
+it('exits with 1 from --check if windows are missing, and with 2 on invalid arguments', async () => {
   await expect(lastro('--check')).rejects.toMatchObject({
     exitCode: 1,
     message: '2 windows failed or are missing',
@@ -47,7 +47,7 @@ it('answers with 1 to --check where something is missing, with 2 to a wrong call
   await expect(lastro('refill', 'x')).rejects.toMatchObject({ exitCode: 2 });
 });
 
-it('refills, skips, and tells the history', async () => {
+it('refills and skips an interval, and shows its history', async () => {
   const holes = JSON.parse(await lastro('--state', 'hole', '--json')) as { id: string }[];
   const id = holes[0]?.id ?? '';
   expect(JSON.parse(await lastro('refill', id, '--json'))).toMatchObject({

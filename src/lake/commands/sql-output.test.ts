@@ -20,8 +20,8 @@ const written = async (
   return text;
 };
 
-describe('JSON', () => {
-  it('is an array of objects over all batches, also of none', async () => {
+describe('JSON output', () => {
+  it('writes all batches as one array of objects, or an empty array', async () => {
     const text = await written(
       writeJson,
       [[1, 'a']],
@@ -39,7 +39,7 @@ describe('JSON', () => {
     expect(await written(writeJson, [])).toBe('[]\n');
   });
 
-  it('keeps columns of the same name apart', async () => {
+  it('adds a suffix to duplicate column names', async () => {
     const twice = async function* (): AsyncGenerator<Batch> {
       yield { columns: [...columns, ...columns], rows: [[1, 'a', 2, 'b']], truncated: false };
     };
@@ -51,8 +51,8 @@ describe('JSON', () => {
   });
 });
 
-describe('CSV', () => {
-  it('follows RFC 4180; null is empty, an empty text is quoted', async () => {
+describe('CSV output', () => {
+  it('follows RFC 4180, writing null as an empty field and quoting an empty string', async () => {
     expect(
       await written(writeCsv, [
         [1, 'a,b'],
@@ -66,8 +66,8 @@ describe('CSV', () => {
   });
 });
 
-describe('a table', () => {
-  it('is aligned, shows nulls and long values shortly', async () => {
+describe('table output', () => {
+  it('aligns columns, marks nulls and truncates long values', async () => {
     expect(
       await written(writeTable, [
         [1, 'ação'],
@@ -78,12 +78,12 @@ describe('a table', () => {
     expect(await written(writeTable, [])).toBe('n  nome\n─  ────\n');
   });
 
-  it('never passes on what a terminal would obey', async () => {
+  it('escapes terminal control characters', async () => {
     const text = await written(writeTable, [[1, 'a\u001b]0;owned\u0007\u009b2J\r\nb\u202ec']]);
     expect(text).toContain('a\\u001b]0;owned\\u0007\\u009b2J\\r\\nb\\u202ec');
   });
 
-  it('streams beyond the rows that it measures', async () => {
+  it('streams the rows beyond those used to measure column widths', async () => {
     const page = Array.from({ length: 700 }, (_, n): SqlValue[] => [n, 'x']);
     expect((await written(writeTable, page, page, page)).split('\n')).toHaveLength(2_103);
   });

@@ -59,7 +59,7 @@ describe('lastro sql --output', () => {
     expect(stderr).toBe('(2 rows, truncated; use --max-rows for more)\n');
   });
 
-  it('needs a query at a terminal', async () => {
+  it('rejects --output at a terminal if no query is given', async () => {
     const running = runCommand(
       (program, context) =>
         addSqlCommand(program, { ...context, stdin: Object.assign(context.stdin, { isTTY: true }) }),
@@ -135,7 +135,7 @@ describe('lastro sql over files', () => {
     ).toEqual([['São Paulo']]);
   });
 
-  it('names the option that settles an ambiguous column', async () => {
+  it('names the option that resolves an ambiguous column', async () => {
     const file = join(folder, 'x.tsv');
     await writeFile(file, 'dia\tvalor\n01/02/2026\t25.000\n');
     await expect(sql(`FROM '${file}'`)).rejects.toThrow(
@@ -145,7 +145,7 @@ describe('lastro sql over files', () => {
     expect(await rows(`FROM '${file}'`, '--decimal', 'comma')).toEqual([['2026-02-01', 25000]]);
   });
 
-  it('combines the files of a pattern by column name, each in its own convention', async () => {
+  it("combines the files of a glob by column name, detecting each file's format separately", async () => {
     for (const [year, text] of [
       ['2025', 'id,Valor\n1,10\n'],
       ['2026', 'valor;id\n1.000,50;2\n'],

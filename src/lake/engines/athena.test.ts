@@ -35,7 +35,7 @@ const numbers: AthenaResult = {
 };
 
 describe('the Athena client', () => {
-  it('waits for the query, reads all pages and leaves the header out', async () => {
+  it('waits for the query, reads all pages and omits the header row', async () => {
     const { athena, engine } = await open(numbers);
     expect((await all(engine)).flatMap(({ rows }) => rows)).toEqual([[1], ['9007199254740993'], [null], [4]]);
     expect(athena.calls[0]).toMatchObject({
@@ -50,7 +50,7 @@ describe('the Athena client', () => {
     expect(athena.stopped).toEqual([]);
   });
 
-  it('takes the first row of DESCRIBE and SHOW as a row', async () => {
+  it('keeps the first row of a DESCRIBE or SHOW result as data', async () => {
     const { engine } = await open({
       columns: [{ name: 'x', type: 'varchar' }],
       rows: [['ordem_id varchar']],
@@ -61,14 +61,14 @@ describe('the Athena client', () => {
     ]);
   });
 
-  it('says why a query failed or was refused', async () => {
+  it('reports why a query failed or was rejected', async () => {
     const { engine } = await open({ failure: 'TABLE_NOT_FOUND: line 1:15' });
     await expect(all(engine)).rejects.toThrow(/failed query q-0: TABLE_NOT_FOUND: line 1:15/);
     await expect(all(engine, {}, 'SELECT refuse me')).rejects.toThrow(QueryError);
     await expect(all(engine, {}, 'DROP TABLE a.b')).rejects.toThrow(/read-only/);
   });
 
-  it('stops the query on abort and after its time; limits rows', async () => {
+  it('stops the query on abort or timeout, and applies the row limit', async () => {
     const endless = await open({ ...numbers, running: Infinity });
     const abort = new AbortController();
     setTimeout(() => abort.abort(new Error('SIGINT')), 30);

@@ -26,7 +26,7 @@ afterAll(async () => {
 });
 
 describe('a confined DuckDB', () => {
-  it('reads its own files', async () => {
+  it('reads the files that it is allowed to open', async () => {
     const reader = await session.connection.runAndReadAll(
       `SELECT * FROM read_parquet('${folder}/mine.parquet')`,
     );

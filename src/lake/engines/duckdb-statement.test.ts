@@ -9,7 +9,7 @@ const tables = async (sql: string): Promise<readonly TableReference[]> =>
 const names = async (sql: string): Promise<string[]> =>
   (await tables(sql)).map(({ namespace, table }) => `${namespace}.${table}`);
 
-describe('a statement', () => {
+describe('parseStatement', () => {
   it.each([
     ['SELECT 1', []],
     ['SELECT * FROM kconnect.events -- the end', ['kconnect.events']],
@@ -25,7 +25,7 @@ describe('a statement', () => {
     ['SELECT * FROM ordens JOIN t AT (VERSION => 1) ON true', ['.ordens', '.t']],
     ["SELECT * FROM '/etc/passwd'", ['./etc/passwd']],
     ['WITH c AS (FROM ordens) SELECT * FROM C', ['.ordens']],
-  ])('%s is let in, with its tables', async (sql, expected) => {
+  ])('accepts %s and finds its tables', async (sql, expected) => {
     expect((await names(sql)).toSorted()).toEqual(expected);
   });
 
@@ -107,11 +107,11 @@ describe('a statement', () => {
     'SHOW ALL TABLES',
     'SELECT $1',
     'SELECT ? FROM n.t',
-  ])('%s is refused', async (sql) => {
+  ])('rejects %s', async (sql) => {
     await expect(parseStatement(connection, sql)).rejects.toThrow(QueryError);
   });
 
-  it('says where its text is wrong', async () => {
+  it('reports the line and column of a syntax error', async () => {
     await expect(parseStatement(connection, "SELECT 'ção'\nFROM n.t WHER x")).rejects.toThrow(
       /at or near "x" \(line 2, column \d+\)/,
     );
@@ -119,7 +119,7 @@ describe('a statement', () => {
 });
 
 describe('time travel', () => {
-  it('takes a snapshot or a time, with digits beyond 2^53', async () => {
+  it('parses AT with a snapshot id beyond 2^53, a time or a branch', async () => {
     const found = await tables(
       "SELECT * FROM n.a AT (VERSION => 9007199254740993) JOIN n.b x AT (VERSION => '12') ON true JOIN n.c AT (TIMESTAMP => TIMESTAMP '2026-01-31 10:00:00') ON true JOIN n.d AT (TIMESTAMP => '2026-01-31T10:00:00-03:00') ON true",
     );
@@ -136,7 +136,7 @@ describe('time travel', () => {
     await expect(tables('SELECT * FROM n.a AT (TIMESTAMP => now())')).rejects.toThrow(/constants/);
   });
 
-  it('is written back as the same query, down to its last digit', async () => {
+  it('serialises a rewritten query without losing digits', async () => {
     const sql =
       "WITH c AS (SELECT 123456789012345678901234567890::HUGEINT h, 1.10 d, 'it''s' s) SELECT list_transform([1, 2], lambda x: x + 1), h, d, s FROM c JOIN n.t AT (VERSION => 3) ON true WHERE s LIKE 'i%' ORDER BY 1 LIMIT 3";
     const { tree, tables: found } = await parseStatement(connection, sql);

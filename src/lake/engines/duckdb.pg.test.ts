@@ -49,7 +49,7 @@ const ordens = (from: number, to: number): string =>
            TIMESTAMPTZ '2026-01-01 00:00:00+00' + INTERVAL (i) HOUR AS criada, (i / 10)::DECIMAL(12, 2) AS valor
     FROM range(${from}, ${to}) t(i))`;
 
-describe('tables of the lake', () => {
+describe('queries on lake tables', () => {
   beforeAll(async () => {
     await test.create('desk.ordens', {
       columns: [
@@ -68,7 +68,7 @@ describe('tables of the lake', () => {
     await test.add('desk.ordens', ordens(500, 900));
   });
 
-  it('are read by their names alone where these are clear, in one snapshot with mentions in full', async () => {
+  it('resolves an unambiguous unqualified name to the same snapshot as the qualified name', async () => {
     expect(await rows("SELECT count(*) FROM ordens WHERE area_id = 'A1'")).toEqual([[300]]);
     expect(
       await rows('WITH c AS (FROM Ordens) SELECT count(*) FROM c JOIN desk.ordens d USING (ordem_id)'),
@@ -81,7 +81,7 @@ describe('tables of the lake', () => {
     await expect(rows("SELECT * FROM '/etc/passwd'")).rejects.toThrow('table /etc/passwd not found');
   });
 
-  it('are read at the snapshots that the caller names, but where the query names one itself', async () => {
+  it('reads the snapshots that the caller pins, unless the query has an AT clause', async () => {
     const { metadata } = await loadTable(test.lake, 'desk.ordens');
     const [first, last] = metadata.snapshots.map((snapshot) => snapshot['snapshot-id']);
     const snapshots = { 'desk.ordens': first ?? '' };
@@ -89,7 +89,7 @@ describe('tables of the lake', () => {
     expect(await rows(`SELECT count(*) FROM ordens AT (VERSION => ${last})`, { snapshots })).toEqual([[900]]);
   });
 
-  it('are read by their names, whatever the case', async () => {
+  it('resolves table names case-insensitively', async () => {
     expect(await rows('SELECT count(*), sum(valor), min(dia) FROM desk.ordens')).toEqual([
       [900, '40455.00', '2026-01-01'],
     ]);
@@ -108,7 +108,7 @@ describe('tables of the lake', () => {
     ]);
   });
 
-  it('that are not there are named, with a hint', async () => {
+  it('reports an unknown table or column, with a hint', async () => {
     await expect(rows('SELECT * FROM desk.orden')).rejects.toThrow(
       /table desk.orden not found;.*lastro tables/,
     );
@@ -117,7 +117,7 @@ describe('tables of the lake', () => {
     await expect(rows('SELECT valr FROM desk.ordens')).rejects.toBeInstanceOf(QueryError);
   });
 
-  it('give the same with files left out as with all of them read', async () => {
+  it('returns the same rows with and without file pruning', async () => {
     const day = fc
       .integer({ min: 0, max: 70 })
       .map((n) => new Date(Date.UTC(2026, 0, 1 + n)).toISOString().slice(0, 10));
@@ -167,7 +167,7 @@ describe('tables of the lake', () => {
     );
   });
 
-  it('see one snapshot in a query, and older ones with AT', async () => {
+  it('reads older snapshots with AT, by version or timestamp', async () => {
     const { metadata } = await loadTable(test.lake, 'desk.ordens');
     const first = metadata.snapshots[0];
     const id = first?.['snapshot-id'] ?? '';
@@ -184,7 +184,7 @@ describe('tables of the lake', () => {
     await expect(rows('SELECT * FROM desk.ordens AT (VERSION => 1)')).rejects.toThrow(/snapshot/);
   });
 
-  it('give old files the columns that were added, renamed and widened since', async () => {
+  it('reads old files after columns were added, renamed and widened', async () => {
     await test.create('desk.areas', {
       columns: [
         { name: 'area_id', type: 'string' },
@@ -216,8 +216,8 @@ describe('tables of the lake', () => {
   });
 });
 
-describe('a query', () => {
-  it('cannot reach the files of another table, nor those of this machine', async () => {
+describe('query execution', () => {
+  it('denies a query access to local files', async () => {
     await writeFile(join(test.folder, 'secret.csv'), 'a\n1\n');
     await expect(rows(`SELECT * FROM read_csv('${test.folder}/secret.csv')`)).rejects.toThrow(QueryError);
     await expect(rows(`SELECT * FROM desk.ordens, '${test.folder}/secret.csv'`)).rejects.toThrow(QueryError);
@@ -227,7 +227,7 @@ describe('a query', () => {
 
   const endless = 'SELECT count(*) FROM range(1000000000000) t(i) WHERE i % 7 = 3';
 
-  it('ends on abort, after its time, when its reader leaves, and when the engine closes', async () => {
+  it('cancels a query on abort, on timeout, and when the reader stops early', async () => {
     const abort = new AbortController();
     setTimeout(() => abort.abort(new Error('SIGINT')), 50);
     await expect(rows(endless, { signal: abort.signal })).rejects.toThrow('SIGINT');
@@ -242,7 +242,7 @@ describe('a query', () => {
     expect(await readdir(join(test.folder, 'tmp'))).toEqual([]);
   });
 
-  it('waits for its turn beyond the queries at once, and gives it up on abort', async () => {
+  it('queues queries beyond the concurrency limit, and frees a slot on abort', async () => {
     const abort = new AbortController();
     const running = [1, 2, 3].map(() => rows(endless, { signal: abort.signal }).catch(String));
     const waiting = rows('SELECT 1', { timeoutMs: 100 });
@@ -253,7 +253,7 @@ describe('a query', () => {
     expect(await next).toEqual([[2]]);
   });
 
-  it('that needs more memory and space than it may have fails, and the engine lives', async () => {
+  it('fails a query that exceeds its memory and disk limits, and keeps the engine usable', async () => {
     const cache = await openFileCache({
       store: test.lake.store,
       folder: join(test.folder, 'cache'),
@@ -273,14 +273,14 @@ describe('a query', () => {
     await small.close();
   });
 
-  it('that fails among its rows fails, and does not end as if it were over', async () => {
+  it('reports a failure in mid-stream instead of ending the result early', async () => {
     const late = (what: string): string =>
       `SELECT CASE WHEN i = 100000 THEN ${what} ELSE 'x' END AS a FROM range(200000) t(i)`;
     await expect(rows(late("error('boom')"))).rejects.toThrow(/boom/);
     await expect(rows(`SELECT a::INTEGER FROM (${late("'y'")})`)).rejects.toThrow(/Conversion Error/);
   });
 
-  it('streams its rows: a limit stops it, and memory does not grow with the answer', async () => {
+  it('streams rows in bounded memory and stops at the row limit', async () => {
     const limited = await Array.fromAsync(
       engine.query('SELECT i FROM range(1000000000) t(i)', { maxRows: 3_000 }),
     );
@@ -295,7 +295,7 @@ describe('a query', () => {
     expect(process.memoryUsage.rss() - before).toBeLessThan(250e6);
   });
 
-  it('exports to files that say the same as its rows', async () => {
+  it('exports the same values to files as it returns in rows', async () => {
     const folder = await mkdtemp(join(test.folder, 'export-'));
     const sql =
       "SELECT ordem_id, 9007199254740993 + ordem_id AS grande, valor, criada, dia, [valor, NULL] AS lista, {'b': 'x\"y', 'q': criada} AS s, MAP {'k': valor} AS m, 'NaN'::DOUBLE AS d, 'hi'::BLOB AS bin, NULL AS nada FROM desk.ordens ORDER BY ordem_id; -- the end";
@@ -330,8 +330,8 @@ describe('a query', () => {
   });
 });
 
-describe('files of this machine', () => {
-  it('are read beside the tables by who holds the terminal, and by nobody else', async () => {
+describe('local files', () => {
+  it('reads local files only if `localFiles` is set, and never writes them', async () => {
     const file = join(test.folder, 'clients.csv');
     await writeFile(file, 'id,name\n1,Ana\n');
     const ask = (sql: string, localFiles: boolean) => Array.fromAsync(engine.query(sql, { localFiles }));
@@ -344,7 +344,7 @@ describe('files of this machine', () => {
   });
 });
 
-it('a number beyond the range of a double is infinite, not a failure', async () => {
+it('returns Infinity for a number beyond the range of a double', async () => {
   const [batch] = await Array.fromAsync(
     engine.query("SELECT 1e400::DOUBLE AS x, -1e400 AS y, 'Infinity: \"x' AS z"),
   );

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { parseConfig } from '../../platform/config.ts';
 import { openEngine } from './open-engine.ts';
 
-it('tries again to open the lake for the next query when it could not be opened', async () => {
+it('retries opening the lake on the next query after a failure', async () => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-engine-'));
   let tries = 0;
   const engine = await openEngine({

@@ -4,15 +4,15 @@ import { resolveTable } from './table-names.ts';
 const names = ['ordens.ordens_arquivadas', 'kconnect.events', 'other.events', 'a.b.Ordens', 'a.b.ordens'];
 const resolve = (namespace: string, table: string): string => resolveTable(names, { namespace, table });
 
-describe('the table that a query means', () => {
-  it('goes by namespace and name, without case where that is clear', () => {
+describe('resolveTable', () => {
+  it('matches namespace and name, ignoring case if that is unambiguous', () => {
     expect(resolve('kconnect', 'events')).toBe('kconnect.events');
     expect(resolve('KConnect', 'EVENTS')).toBe('kconnect.events');
     expect(resolve('a.b', 'Ordens')).toBe('a.b.Ordens');
     expect(() => resolve('a.b', 'ORDENS')).toThrow('is ambiguous: use one of a.b.Ordens, a.b.ordens');
   });
 
-  it('takes a name alone where one table has it, and says which there are where several have it', () => {
+  it('resolves a unique unqualified name, and lists the candidates of an ambiguous one', () => {
     expect(resolve('', 'ordens_arquivadas')).toBe('ordens.ordens_arquivadas');
     expect(resolve('', 'Ordens_Arquivadas')).toBe('ordens.ordens_arquivadas');
     expect(resolve('', 'ordens')).toBe('a.b.ordens');
@@ -25,7 +25,7 @@ describe('the table that a query means', () => {
     ['', 'https://example.com/x.parquet', 'not found'],
     ['main', 'sqlite_master', 'not found'],
     ['x', 'events', 'did you mean kconnect.events, other.events?'],
-  ])('%s %s is refused', (namespace, table, message) => {
+  ])('rejects the unknown table %s %s', (namespace, table, message) => {
     expect(() => resolve(namespace, table)).toThrow(message);
   });
 });

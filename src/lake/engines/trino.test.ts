@@ -28,7 +28,7 @@ const numbers: TrinoResult = {
 };
 
 describe('the Trino client', () => {
-  it('follows the pages, in UTC, in the catalog of the lake, and keeps every digit', async () => {
+  it('reads all pages without losing digits, and sends the catalog and the UTC time zone', async () => {
     const { trino, engine } = await open(numbers);
     const batches = await all(engine);
     expect(batches.flatMap(({ rows }) => rows)).toEqual([[1], [2], ['9007199254740993'], [4]]);
@@ -41,13 +41,13 @@ describe('the Trino client', () => {
     expect(trino.cancelled).toEqual([]);
   });
 
-  it('asks again when a page is unavailable or its answer is lost', async () => {
+  it('retries a page after a 429, 502, 503 or connection reset', async () => {
     const { trino, engine } = await open(numbers);
     trino.spoil(503, 'reset', 502, 429, 'reset');
     expect((await all(engine)).flatMap(({ rows }) => rows)).toHaveLength(4);
   });
 
-  it('says what Trino found wrong', async () => {
+  it("reports Trino's error for an invalid query", async () => {
     const error = {
       message: "line 1:8: Column 'x' cannot be resolved",
       errorName: 'COLUMN_NOT_FOUND',
@@ -59,13 +59,13 @@ describe('the Trino client', () => {
     await expect(all(engine)).rejects.toThrow(/COLUMN_NOT_FOUND: line 1:8: Column 'x'/);
   });
 
-  it('fails plainly where there is no Trino', async () => {
+  it('reports Trino as unavailable if the connection is refused', async () => {
     const { trino, engine } = await open(numbers);
     await trino.close();
     await expect(all(engine)).rejects.toThrow(/is unavailable: ECONNREFUSED/);
   });
 
-  it('ends the query in the cluster when the reader leaves, on abort, after the time, and at the row limit', async () => {
+  it('cancels the query in Trino when the reader stops, on abort, on timeout and at the row limit', async () => {
     const { trino, engine } = await open({ ...numbers, endless: true });
     for await (const _ of engine.query('SELECT 1')) break;
     const abort = new AbortController();
@@ -79,7 +79,7 @@ describe('the Trino client', () => {
     expect(trino.cancelled).toHaveLength(4);
   });
 
-  it('sends its password to the cluster only: over https, and to no other address', async () => {
+  it('sends the password only over https, and only to the configured origin', async () => {
     expect(() =>
       openTrinoEngine({ url: 'http://trino:8080', user: 'ana', password: 'secret', catalog: 'lake' }),
     ).toThrow(/requires https/);
@@ -87,7 +87,7 @@ describe('the Trino client', () => {
     await expect(all(engine)).rejects.toThrow(/pages at http:\/\/elsewhere.example:8080.*process-forwarded/);
   });
 
-  it('says so when an answer is not in its protocol, and quotes nothing of it', async () => {
+  it("reports a response that is not in Trino's protocol without quoting it", async () => {
     const { trino, engine } = await open(numbers);
     trino.spoil(200);
     await expect(all(engine)).rejects.toThrow(
@@ -95,7 +95,7 @@ describe('the Trino client', () => {
     );
   });
 
-  it('lets only queries through', async () => {
+  it('rejects statements other than queries', async () => {
     const { trino, engine } = await open(numbers);
     for (const sql of [
       'DELETE FROM a.b',
@@ -113,7 +113,7 @@ describe('the Trino client', () => {
 });
 
 describe("Trino's types and times", () => {
-  it('are parsed from their text', () => {
+  it('parses nested Trino type names', () => {
     expect(
       parseTrinoType(
         'row("a ""b" bigint, array(varchar(3)), t timestamp(6) with time zone, timestamp(3) with time zone)',
@@ -143,7 +143,7 @@ describe("Trino's types and times", () => {
     ['2018-11-04 12:00:00 America/Sao_Paulo', 'timestamp(0) with time zone', '2018-11-04T14:00:00Z'],
     ['2026-01-31 10:00:00.123456789', 'timestamp(9)', '2026-01-31T10:00:00.123456789'],
     ['1969-12-31 23:59:59.999999', 'timestamp(6)', '1969-12-31T23:59:59.999999'],
-  ])('%s as %s', (text, type, expected) => {
+  ])('converts %s of type %s to ISO 8601', (text, type, expected) => {
     expect(trinoTimestamp(text, type)).toBe(expected);
   });
 });

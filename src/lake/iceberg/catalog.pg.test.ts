@@ -34,7 +34,7 @@ const catalogs: { name: string; open: () => Catalog }[] = [
 
 for (const { name, open } of catalogs) {
   describe(`catalog: ${name}`, () => {
-    it('moves a pointer only from where it is', async () => {
+    it('swaps a metadata pointer only if it has the expected value', async () => {
       const catalog = open();
       const table = parseTableName('a.b_c');
       expect(await catalog.load(table)).toBeNull();
@@ -55,7 +55,7 @@ for (const { name, open } of catalogs) {
       expect(await catalog.load(table)).toBeNull();
     });
 
-    it('lets one of many swaps win', async () => {
+    it('lets exactly one of several concurrent swaps win', async () => {
       const catalog = open();
       const table = parseTableName('race.t');
       await catalog.swap(table, { from: null, to: 's3://x/0' });
@@ -64,7 +64,7 @@ for (const { name, open } of catalogs) {
       expect((await Promise.all(swaps)).filter((result) => result === 'done')).toHaveLength(1);
     });
 
-    it('carries whole tables, also with many writers', async () => {
+    it('commits every append of concurrent writers to a table', async () => {
       const lake = openLake({ store: openMemoryStore().store, catalog: open() });
       await createTable(lake, 'whole.t', { columns: [{ name: 'id', type: 'long' }] });
       await Promise.all(
@@ -80,7 +80,7 @@ for (const { name, open } of catalogs) {
 }
 
 describe('JDBC catalog', () => {
-  it('has the rows of Java’s JdbcCatalog', async () => {
+  it('stores the same rows as Java’s JdbcCatalog', async () => {
     const catalog = jdbcCatalog({ db: database.pool });
     const table = parseTableName('um.dois.tres');
     await catalog.swap(table, { from: null, to: 's3://x/1' });
@@ -106,7 +106,7 @@ describe('JDBC catalog', () => {
 });
 
 describe('Glue catalog', () => {
-  it('writes the parameters that Iceberg engines look for, and keeps what others put on the entry', async () => {
+  it('writes the table parameters that Iceberg engines expect', async () => {
     const catalog = openGlue();
     const table = parseTableName('params.t');
     await catalog.swap(table, { from: null, to: 's3://x/1' });
@@ -129,7 +129,7 @@ describe('Glue catalog', () => {
     });
   });
 
-  it('shows the columns on the entry', async () => {
+  it("shows the table's columns on its Glue entry", async () => {
     const { store } = openMemoryStore();
     const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
     const catalog = glueCatalog({
@@ -165,7 +165,7 @@ describe('Glue catalog', () => {
     });
   });
 
-  it('cannot join a Postgres transaction, and says so', async () => {
+  it('rejects a swap inside a Postgres transaction', async () => {
     const catalog = openGlue();
     const tx = { inTransaction: true } as Tx;
     await expect(catalog.swap(parseTableName('a.b'), { from: null, to: 'x' }, tx)).rejects.toThrow(
@@ -173,7 +173,7 @@ describe('Glue catalog', () => {
     );
   });
 
-  it('finds a commit whose answer was lost, also where the client repeated it', async () => {
+  it('applies a commit once if its response is lost and the client retries', async () => {
     const lake = openLake({ store: openMemoryStore().store, catalog: openGlue() });
     await createTable(lake, 'lost.t', { columns: [{ name: 'id', type: 'long' }] });
     let updates = 0;

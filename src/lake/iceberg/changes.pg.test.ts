@@ -20,8 +20,8 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-describe('changes', () => {
-  it('replace small files by one, refusing when they are gone', async () => {
+describe('table changes', () => {
+  it('replaces small files with one, and rejects a replacement of removed files or with another row count', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     for (let at = 0; at < 4; at++) await desk.write(name, `(SELECT ${at}::BIGINT AS id)`);
     const basis = await loadTable(desk.lake, name);
@@ -46,7 +46,7 @@ describe('changes', () => {
     );
   });
 
-  it('overwrite a partition, and refuse when it changed since', async () => {
+  it('overwrites a partition, unless it was changed concurrently', async () => {
     const name = await newTable(desk, {
       columns: [
         { name: 'id', type: 'long' },
@@ -71,7 +71,7 @@ describe('changes', () => {
     expect(await count(desk, name)).toEqual({ n: 1, sum: 100 });
   });
 
-  it('travel in time, roll back, and undo one commit in the middle', async () => {
+  it('reads earlier snapshots, rolls back, and reverts a commit in the middle', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const first = await desk.write(name, '(SELECT 1::BIGINT AS id)', { commitId: 'one' });
     await desk.write(name, '(SELECT 2::BIGINT AS id)', { commitId: 'two' });
@@ -96,7 +96,7 @@ describe('changes', () => {
     });
   });
 
-  it('undo an overwrite by bringing the old files back', async () => {
+  it('reverts an overwrite by restoring the old files', async () => {
     const name = await newTable(desk, {
       columns: [
         { name: 'id', type: 'long' },
@@ -116,7 +116,7 @@ describe('changes', () => {
     expect(await count(desk, name)).toEqual({ n: 6, sum: 1010 });
   });
 
-  it('keep manifests few over many commits', async () => {
+  it('merges manifests as commits accumulate', async () => {
     const properties = { 'commit.manifest.min-count-to-merge': '10' };
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }], properties });
     const table = await loadTable(desk.lake, name);

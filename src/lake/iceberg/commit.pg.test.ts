@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('commits', () => {
-  it('of eight writers all land, with exact totals', async () => {
+  it('applies all commits of eight concurrent writers, with exact totals', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const table = await loadTable(desk.lake, name);
     await Promise.all(
@@ -50,7 +50,7 @@ describe('commits', () => {
     };
   };
 
-  it('whose answer is lost are found, not repeated', async () => {
+  it('does not repeat a commit whose response was lost', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const table = await loadTable(desk.lake, name);
     const add = await writeDataFiles(desk, table, '(SELECT range AS id FROM range(10))');
@@ -63,7 +63,7 @@ describe('commits', () => {
     expect((await loadTable(desk.lake, name)).metadata.snapshots).toHaveLength(2);
   });
 
-  it('that another process already made under the same id are not made again', async () => {
+  it('skips a commit that another process already made under the same id', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const table = await loadTable(desk.lake, name);
     const add = await writeDataFiles(desk, table, '(SELECT range AS id FROM range(10))');
@@ -76,7 +76,7 @@ describe('commits', () => {
     expect(await count(desk, name)).toMatchObject({ n: 10 });
   });
 
-  it('join the caller’s transaction', async () => {
+  it('commits and rolls back with the caller’s transaction', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const table = await loadTable(desk.lake, name);
     const add = await writeDataFiles(desk, table, '(SELECT range AS id FROM range(10))');
@@ -101,7 +101,7 @@ describe('commits', () => {
     expect((await desk.database.pool.query('SELECT * FROM marks')).rowCount).toBe(1);
   });
 
-  it('in transactions wait for one another and all land', async () => {
+  it('serialises commits in concurrent transactions and applies them all', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const table = await loadTable(desk.lake, name);
     await Promise.all(
@@ -113,7 +113,7 @@ describe('commits', () => {
     expect(await count(desk, name)).toEqual({ n: 5, sum: 10 });
   });
 
-  it('that die at any step leave the table as it was, and the next one lands', async () => {
+  it('leaves the table unchanged after a crash at any step, and accepts the retry', async () => {
     const name = await newTable(desk, { columns: [{ name: 'id', type: 'long' }] });
     const table = await loadTable(desk.lake, name);
     const add = await writeDataFiles(desk, table, '(SELECT range AS id FROM range(10))');

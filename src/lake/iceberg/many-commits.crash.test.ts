@@ -5,7 +5,7 @@ import { openLakeFixture } from '../../../test/services/lake-fixture.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { append, createTable, loadTable } from './tables.ts';
 
-it('after 5,000 small commits one costs no more than twice the CPU of the first hundred, and metadata stay small', async () => {
+it("keeps a commit's CPU cost within twice the initial cost, and the metadata small, after 5,000 commits", async () => {
   const fixture = await openLakeFixture();
   const { lake } = fixture;
   await createTable(lake, 'desk.small', { columns: [{ name: 'id', type: 'long' }] });

@@ -23,7 +23,7 @@ const foreign = `{"format-version":2,"table-uuid":"u","location":"s3://b/t","las
 "metadata-log":[],"row-count-hint":92233720368547758079}`;
 
 describe('metadata files', () => {
-  it('keep 63-bit snapshot ids and everything that this code does not know', () => {
+  it('round-trips 63-bit snapshot ids and unknown fields', () => {
     const metadata = parseMetadata(foreign, 'x');
     expect(metadata['current-snapshot-id']).toBe('8744736658442914487');
     expect(metadata.snapshots.map((each) => each['parent-snapshot-id'])).toEqual([
@@ -40,14 +40,14 @@ describe('metadata files', () => {
     expect(parseMetadata(written, 'x')).toEqual(metadata);
   });
 
-  it('tell what was current at an instant', () => {
+  it('finds the snapshot that was current at a given time', () => {
     const metadata = parseMetadata(foreign, 'x');
     expect(snapshotAt(metadata, new Date(1763769599999))['snapshot-id']).toBe('3051729675574597004');
     expect(snapshotAt(metadata, new Date(1763769600000))['snapshot-id']).toBe('8744736658442914487');
     expect(() => snapshotAt(metadata, new Date(0))).toThrow('had no snapshot');
   });
 
-  it('of other versions, of no table and of unknown types are refused by name', () => {
+  it('rejects other format versions, invalid metadata and unknown types with a specific error', () => {
     const text = formatMetadata(base);
     expect(parseMetadata(text, 'x')['table-uuid']).toBe(base['table-uuid']);
     expect(() => parseMetadata(text.replace('"format-version":2', '"format-version":1'), 's3://b/m')).toThrow(

@@ -58,7 +58,7 @@ const theirs = async (name: string, filter?: string): Promise<{ rows: Row[]; fil
 };
 
 describe('PyIceberg on the same catalog', () => {
-  it('reads what we write, prunes by our manifests, and we read what it writes', async () => {
+  it('exchanges rows with PyIceberg in both directions, and both prune the same files', async () => {
     const name = 'peers.mixed';
     await createTable(desk.lake, name, definition);
     await desk.write(name, relation(0, 200));
@@ -114,7 +114,7 @@ describe('PyIceberg on the same catalog', () => {
     );
   });
 
-  it('agrees after our compaction, deletion, evolution and expiry, and after its own rename', async () => {
+  it('reads the same rows as PyIceberg after compaction, deletion, schema changes and expiry', async () => {
     const name = 'peers.mixed';
     const files = await openFileCache({
       store: desk.lake.store,
@@ -140,7 +140,7 @@ describe('PyIceberg on the same catalog', () => {
     expect(((await py('history', name)) as string[]).length).toBe(1);
   });
 
-  it('reads our branches, with columns of their own, commits beside them, and keeps them', async () => {
+  it('lets PyIceberg read a branch with its own columns, and commit without losing it', async () => {
     const name = 'peers.branched';
     await createTable(desk.lake, name, { columns: [...definition.columns] });
     await desk.write(name, relation(0, 5));
@@ -164,7 +164,7 @@ describe('PyIceberg on the same catalog', () => {
     expect((await theirs(name)).rows).toHaveLength(6);
   });
 
-  it('makes tables that we write to', async () => {
+  it('writes to a table that PyIceberg created', async () => {
     const name = 'peers.made_there';
     await py('create', name);
     await py(

@@ -85,8 +85,8 @@ const byLastro = async (name: string): Promise<Row[]> => {
   return sorted(await desk.rows(name, {}, `SELECT ${columns.join(', ')} FROM t`));
 };
 
-describe('tables written here', () => {
-  it('are read identically by icebird and hyparquet', async () => {
+describe("independent readers of Lastro's tables", () => {
+  it('writes tables that icebird and hyparquet read identically', async () => {
     await createTable(desk.lake, 'readers.orders', {
       columns: [
         { name: 'id', type: 'long', required: true },
@@ -117,7 +117,7 @@ describe('tables written here', () => {
     expect(await byHyparquet('readers.orders')).toEqual(own);
   });
 
-  it('are read identically after compaction, deletion and a changed schema', async () => {
+  it('writes tables that icebird reads identically after compaction, deletion and schema changes', async () => {
     const files = await openFileCache({
       store: desk.lake.store,
       folder: `${desk.folder}/cache2`,

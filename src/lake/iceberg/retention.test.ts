@@ -21,7 +21,7 @@ const tableWith = (count: number, refs: TableMetadata['refs'] = {}): TableMetada
   };
 };
 
-it('a table keeps its newest snapshots once it has more than 500, and those with a name', () => {
+it('keeps the newest 250 snapshots and the tagged ones once a table has more than 500', () => {
   const few = tableWith(500);
   expect(withoutOldest(few, new Date())).toBe(few);
   const kept = withoutOldest(tableWith(501, { audit: { 'snapshot-id': '7', type: 'tag' } }), new Date());
@@ -33,7 +33,7 @@ it('a table keeps its newest snapshots once it has more than 500, and those with
   expect(kept['snapshot-log'][0]?.['snapshot-id']).toBe('252');
 });
 
-it('a metadata file stays for some minutes after the next one, for who was led to it, however many follow', () => {
+it('keeps up to 25 recently superseded metadata files for readers that may still use them', () => {
   const now = new Date('2026-12-18T12:00:00Z');
   const log = (...ages: number[]) =>
     ages.map((seconds) => ({ 'metadata-file': '', 'timestamp-ms': now.getTime() - seconds * 1_000 }));

@@ -43,7 +43,7 @@ const relation = (from: number, to: number): string =>
      CAST(range * 0.25 - 10 AS DECIMAL(12,2)) AS valor, ['x', 'y' || range] AS partes FROM range(${from}, ${to}))`;
 
 describe('Spark with Java’s JdbcCatalog', () => {
-  it('reads what we write', async () => {
+  it('writes tables that Spark reads', async () => {
     await createTable(desk.lake, table, {
       columns: [
         { name: 'id', type: 'long' },
@@ -70,7 +70,7 @@ describe('Spark with Java’s JdbcCatalog', () => {
     expect(files).toEqual({ n: 8, r: 300 });
   });
 
-  it('writes what we read, with row deletes, and we commit after it', async () => {
+  it("reads Spark's inserts and row deletes, and commits after them", async () => {
     await spark.sql(
       `INSERT INTO lastro.${table} VALUES (1000, TIMESTAMP '2026-12-01 00:00:00', 'nova', 1.25, array('z'))`,
     );
@@ -97,7 +97,7 @@ describe('Spark with Java’s JdbcCatalog', () => {
     expect((await ours()).filter((row) => row['area'] === 'trocada').length).toBeGreaterThan(15);
   });
 
-  it('agrees after our deletion, compaction, evolution, expiry and orphan removal', async () => {
+  it('reads the same rows as Spark after deletion, compaction, schema changes, expiry and orphan removal', async () => {
     const files = await openFileCache({
       store: desk.lake.store,
       folder: `${desk.folder}/cache2`,
@@ -130,7 +130,7 @@ describe('Spark with Java’s JdbcCatalog', () => {
     expect((await ours()).length).toBe(content.length + 2);
   });
 
-  it('moves the partitioning, and old and new files are both read and written right', async () => {
+  it('reads and writes a table correctly after Spark changes its partitioning', async () => {
     await spark.sql(`ALTER TABLE lastro.${table} DROP PARTITION FIELD id_bucket`);
     await spark.sql(`ALTER TABLE lastro.${table} ADD PARTITION FIELD truncate(area, 3)`);
     await spark.sql(

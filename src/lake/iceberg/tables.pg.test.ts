@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('tables', () => {
-  it('are created, listed, loaded and dropped', async () => {
+  it('creates, lists, loads and drops a table', async () => {
     const name = await newTable(desk);
     await expect(createTable(desk.lake, name, events)).rejects.toThrow('already exists in the catalog');
     expect(await listTables(desk.lake, 'test')).toContainEqual({ namespace: 'test', name: name.slice(5) });
@@ -23,7 +23,7 @@ describe('tables', () => {
     await expect(dropTable(desk.lake, name)).rejects.toThrow('not found in the catalog');
   });
 
-  it('split rows by partition, sorted, with bounds, and read them back', async () => {
+  it('writes sorted files per partition with statistics, and reads them back', async () => {
     const name = await newTable(desk);
     const done = await desk.write(name, rowsSql(0, 600));
     expect(done.already).toBe(false);
@@ -56,7 +56,7 @@ describe('tables', () => {
     });
   });
 
-  it('leave out files by partition and by bounds, and never one with a matching row', async () => {
+  it('prunes files by partition and by column bounds', async () => {
     const name = await newTable(desk);
     await desk.write(name, rowsSql(0, 300));
     await desk.write(name, rowsSql(300, 600, '2026-12-20'));
@@ -77,7 +77,7 @@ describe('tables', () => {
     await expect(filesFor({ filter: [{ column: 'nope', op: 'is null' }] })).rejects.toThrow('no column');
   });
 
-  it('make several files of about the target size, each with its own range of the sort order', async () => {
+  it('splits sorted rows into files near the target size, with disjoint ranges', async () => {
     const name = await newTable(desk, {
       columns: [
         { name: 'id', type: 'long' },
@@ -101,7 +101,7 @@ describe('tables', () => {
     expect(await count(desk, name)).toEqual({ n: 20_000, sum: (19_999 * 20_000) / 2 });
   });
 
-  it('refuse columns that are unknown, conversions that could change values, and nulls in required columns', async () => {
+  it('rejects unknown columns, lossy conversions, and nulls in required columns', async () => {
     const name = await newTable(desk);
     const table = await loadTable(desk.lake, name);
     const write = (sql: string) => writeDataFiles(desk, table, sql);
@@ -112,7 +112,7 @@ describe('tables', () => {
     expect(await write('(SELECT 1::INTEGER AS id)')).toHaveLength(1);
   });
 
-  it('evolve: columns added, renamed, widened, dropped and made again are found by id', async () => {
+  it('resolves columns by id after they are added, renamed, widened, dropped and re-added', async () => {
     const name = await newTable(desk, {
       columns: [
         { name: 'a', type: 'int' },
@@ -159,7 +159,7 @@ describe('tables', () => {
     await expect(changeSchema(desk.lake, partitioned, [{ drop: 'id' }])).rejects.toThrow('sorted by it');
   });
 
-  it('hold every type, nested ones too', async () => {
+  it('round-trips every column type, including nested ones', async () => {
     const name = await newTable(desk, {
       columns: [
         { name: 'bo', type: 'boolean' },

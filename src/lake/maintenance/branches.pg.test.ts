@@ -52,8 +52,8 @@ const deps = async () => ({
   files: await openFileCache({ store: desk.lake.store, folder: `${desk.folder}/cache2`, maxBytes: 1e9 }),
 });
 
-describe('a branch', () => {
-  it('has its own rows: commits to it and to the table do not see each other', async () => {
+describe('branches', () => {
+  it('isolates commits to a branch from commits to main', async () => {
     const name = await newTable();
     const before = await loadTable(desk.lake, name);
     const branch = await createBranch(desk.lake, name, 'ensaio');
@@ -72,7 +72,7 @@ describe('a branch', () => {
     expect(await ids(name, 'main')).toEqual([0, 1, 2, 20]);
   });
 
-  it('takes what the table takes: deletion, compaction, a commit id once', async () => {
+  it('supports deletion, compaction and idempotent commits on a branch', async () => {
     const name = await newTable();
     await createBranch(desk.lake, name, 'ensaio');
     const options = { branch: 'ensaio', commitId: 'c1' };
@@ -90,7 +90,7 @@ describe('a branch', () => {
     expect(await ids(name)).toEqual([0, 1, 11, 2]);
   });
 
-  it('may have columns of its own, which leave with it', async () => {
+  it('lets a branch have its own columns, which are dropped with it', async () => {
     const name = await newTable();
     const { metadata: before } = await loadTable(desk.lake, name);
     await createBranch(desk.lake, name, 'ensaio', { schema: [{ add: { name: 'nota', type: 'int' } }] });
@@ -116,7 +116,7 @@ describe('a branch', () => {
     expect(await desk.rows(name, {}, 'SELECT nota FROM t WHERE id = 20')).toEqual([{ nota: 'x' }]);
   });
 
-  it('can be made of an empty table', async () => {
+  it('creates a branch of an empty table', async () => {
     const name = await newTable(0);
     await createBranch(desk.lake, name, 'ensaio');
     await desk.write(name, "(SELECT 1::BIGINT AS id, 'A' AS area)", { branch: 'ensaio' });
@@ -128,7 +128,7 @@ describe('a branch', () => {
     expect(await ids(name)).toEqual([2]);
   });
 
-  it('is part of the compare-and-set: writers of the table and of branches lose nothing', async () => {
+  it('loses no commits when main and branches are written concurrently', async () => {
     const name = await newTable(0);
     const branches = ['a', 'b', 'c'];
     await Promise.all(branches.map((branch) => createBranch(desk.lake, name, branch)));
@@ -150,7 +150,7 @@ describe('a branch', () => {
     ]);
   });
 
-  it('joins a transaction, and is gone with it', async () => {
+  it('rolls a new branch back with its transaction', async () => {
     const name = await newTable();
     const made = transaction(desk.database.pool, async (tx) => {
       await createBranch(desk.lake, name, 'ensaio', { tx });
@@ -161,7 +161,7 @@ describe('a branch', () => {
     expect(Object.keys((await loadTable(desk.lake, name)).metadata.refs)).toEqual(['main']);
   });
 
-  it('refuses names that would be taken for something else, and names what there is', async () => {
+  it('rejects invalid and duplicate branch names, and lists the branches if one is unknown', async () => {
     const name = await newTable();
     for (const bad of ['main', '12', '', 'a b', "x'"]) {
       await expect(createBranch(desk.lake, name, bad)).rejects.toThrow('expected a branch name');
@@ -177,8 +177,8 @@ describe('a branch', () => {
   });
 });
 
-describe('the upkeep of branches', () => {
-  it('expiry, rollback and orphans leave the files of a branch alone', async () => {
+describe('branch maintenance', () => {
+  it("keeps a branch's files through expiry, rollback and orphan removal", async () => {
     const name = await newTable();
     const [first] = (await loadTable(desk.lake, name)).metadata.snapshots;
     await createBranch(desk.lake, name, 'ensaio');
@@ -192,7 +192,7 @@ describe('the upkeep of branches', () => {
     expect(await ids(name)).toEqual([0, 1, 2, 21]);
   });
 
-  it('dropping takes the snapshots and files that only the branch had, at once', async () => {
+  it("deletes a branch's own snapshots and files as soon as it is dropped", async () => {
     const name = await newTable();
     const files = await dataFiles(name);
     const before = (await loadTable(desk.lake, name)).metadata;
@@ -210,7 +210,7 @@ describe('the upkeep of branches', () => {
     expect(left.files).toBe(0);
   });
 
-  it('a branch that was left is dropped once it is older than it was made to become, not before', async () => {
+  it('drops an abandoned branch only after its maximum age', async () => {
     const name = await newTable();
     await createBranch(desk.lake, name, 'ensaio', { maxAgeMs: 3_600_000 });
     await createBranch(desk.lake, name, 'fica');
@@ -227,7 +227,7 @@ describe('the upkeep of branches', () => {
     expect(await ids(name)).toEqual([0, 1, 2]);
   });
 
-  it('writes metadata that is read again as it was', async () => {
+  it('round-trips branch refs through the metadata file', async () => {
     const name = await newTable();
     await createBranch(desk.lake, name, 'ensaio', { maxAgeMs: 5 });
     const { metadata, metadataLocation } = await loadTable(desk.lake, name);
@@ -239,8 +239,8 @@ describe('the upkeep of branches', () => {
   });
 });
 
-describe('a tag', () => {
-  it("keeps its snapshot with its files through expiry, and is no other snapshot's", async () => {
+describe('tags', () => {
+  it('keeps a tagged snapshot through expiry, and refuses to move the tag', async () => {
     const name = await newTable();
     const first = (await loadTable(desk.lake, name)).metadata.snapshots[0]?.['snapshot-id'] ?? '';
     await desk.write(name, "(SELECT 10::BIGINT AS id, 'B' AS area)");

@@ -68,7 +68,7 @@ describe('expiring snapshots', () => {
     expect((await keys()).filter((key) => key.endsWith('.stats'))).toEqual([keyOf(desk.lake.store, newest)]);
   });
 
-  it('deletes only what no kept snapshot reaches', async () => {
+  it('deletes only the files that no retained snapshot refers to', async () => {
     const name = await newTable();
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(4))");
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(4, 6))");
@@ -101,7 +101,7 @@ describe('expiring snapshots', () => {
 });
 
 describe('removing orphans', () => {
-  it('takes leftovers of rolled-back and dead commits, and never a live or a young file', async () => {
+  it('removes the files of rolled-back commits, but never live or recent ones', async () => {
     const name = await newTable();
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(4))");
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(4, 6))");
@@ -129,7 +129,7 @@ describe('removing orphans', () => {
     expect(await ids(name, first)).toEqual([0, 1, 2, 3]);
   });
 
-  it('keeps what a commit that lands during the listing refers to', async () => {
+  it('keeps the files of a commit that happens during the listing', async () => {
     const name = await newTable();
     const table = await loadTable(desk.lake, name);
     const add = await writeDataFiles(desk, table, "(SELECT 1::BIGINT AS id, 'A' AS area)");
@@ -179,7 +179,7 @@ describe('removing orphans', () => {
 });
 
 describe('deleting rows', () => {
-  it('rewrites only the files that hold some, and keeps rows for which the condition is unknown', async () => {
+  it('rewrites only the files with matching rows, and keeps rows for which the condition is null', async () => {
     const name = await newTable();
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(10))");
     await desk.write(

@@ -14,7 +14,7 @@ afterAll(() => fixture.close());
 
 const dayMs = 86_400_000;
 
-it('forgets old snapshots, removes what nothing refers to, and joins small files where the table allows it', async () => {
+it('expires old snapshots, removes orphans, and compacts tables that allow it', async () => {
   const { lake, session, folder } = fixture;
   const columns = [{ name: 'id', type: 'long' }] as const;
   await createTable(lake, 'desk.events', { columns, properties: { [autoCompactionProperty]: 'true' } });

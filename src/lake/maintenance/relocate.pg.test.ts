@@ -14,7 +14,7 @@ import { openConfiguredLake } from '../open-lake.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { relocateTable } from './relocate.ts';
 
-it('tables are read and written where the store was moved to, and named by it when asked', async () => {
+it('reads and writes tables after the store has moved, and relocates their paths on request', async () => {
   const database: TestDatabase = await testDatabase();
   const folder = await mkdtemp(join(tmpdir(), 'lastro-moved-'));
   const session = await openDuckDb({ temporaryParent: folder });

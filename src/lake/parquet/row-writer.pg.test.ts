@@ -47,8 +47,8 @@ const write = async (name: string, given: readonly RowValue[][]) => {
   return { table, file, local: join(desk.folder, 'store', file.path.slice(desk.lake.store.url.length + 1)) };
 };
 
-describe('rows in memory as a Parquet file', () => {
-  it('are read back as they are, by DuckDB and by hyparquet', async () => {
+describe('writeRows', () => {
+  it('writes rows that DuckDB and hyparquet read back unchanged', async () => {
     const { local } = await write('linhas.poucas', rows);
     const sql =
       'SELECT id, n, dia, epoch_us(quando) AS quando, epoch_us(hora) AS hora, texto, hex(corpo) AS corpo FROM t ORDER BY id';
@@ -77,7 +77,7 @@ describe('rows in memory as a Parquet file', () => {
     expect(known?.[0]?.key).toBe('iceberg.schema');
   });
 
-  it('lie in several pages where they are large, whole and in order', async () => {
+  it('splits large data into pages, keeping it complete and in order', async () => {
     const { local } = await write('linhas.grandes', large);
     const [found] = await allRows(
       desk.session.connection,
@@ -101,7 +101,7 @@ describe('rows in memory as a Parquet file', () => {
     expect(read.map(({ corpo }) => (corpo as Uint8Array)[19_999])).toEqual(large.map((_, at) => at % 251));
   });
 
-  it('have the statistics that DuckDB would tell of the same rows', async () => {
+  it('computes the same statistics as for a file written by DuckDB', async () => {
     const { file, table, local } = await write('linhas.contadas', large);
     const [other] = await writeDataFiles(desk, table, `(SELECT * FROM read_parquet(${quoteText(local)}))`);
     expect(file.valueCounts).toEqual(other?.valueCounts);
@@ -115,7 +115,7 @@ describe('rows in memory as a Parquet file', () => {
     expect((await loadTable(desk.lake, 'linhas.contadas')).metadata.snapshots).toHaveLength(1);
   });
 
-  it('are refused where a required value is missing, or a type can not be written', async () => {
+  it('rejects a missing required value and an unsupported type', async () => {
     await expect(
       write('linhas.sem_valor', [[null, 1, null, null, null, null, Buffer.from('x')]]),
     ).rejects.toThrow('row 0 lacks the required column id');

@@ -14,7 +14,7 @@ const tables: GovernedTable[] = [
   { name: { namespace: 'bronze', name: 'respostas' }, schema: schema('corpo') },
 ];
 
-it('says to Trino who sees which rows, and what stands in for personal columns', async () => {
+it('generates Trino rules with row filters and column masks', async () => {
   const rules = trinoRules(await readPolicies(), tables, 'lake');
   const [administrators, envelopes, areas, others] = rules.tables;
   expect(administrators).toMatchObject({ group: 'lastro-admin' });
@@ -31,7 +31,7 @@ it('says to Trino who sees which rows, and what stands in for personal columns',
   expect(others).toEqual({ privileges: [] });
 });
 
-it('says it to Lake Formation as one filter for each area', async () => {
+it('generates one Lake Formation filter per area', async () => {
   const filters = lakeFormationFilters(await readPolicies(), tables, {
     account: '123456789012',
     areas: ["C'1"],

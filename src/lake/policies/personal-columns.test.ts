@@ -41,8 +41,8 @@ const masks = async (policies: Policies, table = 'gold.clientes', granted: strin
   return Object.fromEntries(access.masks);
 };
 
-describe('a personal column written in another case', () => {
-  it('is protected in queries and in generated rules', async () => {
+describe('a personal column named in a different letter case', () => {
+  it('protects a column that the policy names in another case, in queries and generated rules', async () => {
     const policies = await policiesWith('gold.clientes', { CPF: 'masked' });
     expect(Object.keys(await masks(policies))).toEqual(['cpf']);
     expect(trinoRules(policies, tables, 'lake').tables[1]).toMatchObject({ columns: [{ name: 'cpf' }] });
@@ -51,14 +51,14 @@ describe('a personal column written in another case', () => {
     });
   });
 
-  it('is hidden if any spelling hides it', async () => {
+  it('hides a column if any spelling of its name is declared hidden', async () => {
     const policies = await policiesWith('gold.clientes', { cpf: 'masked', CPF: 'hidden' });
     expect((await masks(policies)).cpf).toContain('NULL');
   });
 });
 
 describe('a personal column that the table lacks', () => {
-  it("refuses queries and rules if the table's own entry names it", async () => {
+  it("rejects queries and rule generation if the table's own policy names a missing column", async () => {
     const policies = await policiesWith('gold.clientes', { cfp: 'masked' });
     const message = /gold\.clientes.*cfp.*LAKE_POLICIES/;
     await expect(masks(policies)).rejects.toThrow(message);
@@ -67,12 +67,12 @@ describe('a personal column that the table lacks', () => {
     expect(await masks(policies, 'gold.clientes', ['gold.clientes'])).toEqual({});
   });
 
-  it.each(['gold.*', '*'])('is ignored in the entry %s', async (entry) => {
+  it.each(['gold.*', '*'])('ignores a missing column named in the wildcard entry %s', async (entry) => {
     const policies = await policiesWith(entry, { cpf: 'masked', email: 'hidden' });
     expect(Object.keys(await masks(policies))).toEqual(['cpf']);
   });
 
-  it('is ignored if the built-in policies name it, also in a copy of them', async () => {
+  it('ignores a missing column named in the built-in policies or a copy of them', async () => {
     const table = 'gold.decisoes_credito';
     expect(await masks(await readPolicies(), table)).toEqual({});
     expect(await masks(await policiesWith(table, { variaveis: 'hidden' }), table)).toEqual({});

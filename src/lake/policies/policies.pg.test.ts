@@ -85,7 +85,7 @@ const learned = async (sql: string): Promise<string> => {
 };
 
 describe('a reader of one area', () => {
-  it('sees its rows, with personal columns masked', async () => {
+  it("shows only the rows of the reader's area, with personal columns masked", async () => {
     expect((await ask('SELECT * FROM gold.envelopes')).rows).toEqual([
       ['ord_1', 'CRD01', '***.982.247-**', 1],
     ]);
@@ -129,14 +129,14 @@ describe('a reader of one area', () => {
     `SET lock_configuration = false`,
     `PRAGMA show_tables`,
     `ATTACH 'x.db'`,
-  ])('learns no more by %s', async (sql) => {
+  ])('leaks no hidden data through %s', async (sql) => {
     const words = await learned(sql.replace(':first', firstVersion));
     const asked = words.startsWith('refused') ? sql : '';
     for (const secret of [ownCpf, otherCpf, 'ord_2', 'CRD02', '.parquet'])
       if (!asked.includes(secret)) expect(words).not.toContain(secret);
   });
 
-  it('leaves each look at personal columns in the audit trail, also of a query that failed', async () => {
+  it('audits each read of personal columns, even if the query fails', async () => {
     const trail = async (): Promise<object[]> => {
       const { rows } = await database.pool.query(
         `SELECT quem, recurso, detalhe::jsonb->'columns' AS columns, detalhe::jsonb->'clear' AS clear FROM trilha_auditoria WHERE acao = 'lake.read_personal' ORDER BY sequencia`,
@@ -152,7 +152,7 @@ describe('a reader of one area', () => {
   });
 });
 
-it('keeps nothing from who holds the terminal, and notes what they look at', async () => {
+it('shows the CLI user unmasked data, and audits the read', async () => {
   const guard = guardForTerminal(policies, { db: database.pool, clock: () => now });
   const [batch] = await Array.fromAsync(
     engine.query('SELECT requisitante_id FROM gold.envelopes ORDER BY 1', { guard }),
@@ -166,7 +166,7 @@ it('keeps nothing from who holds the terminal, and notes what they look at', asy
   ]);
 });
 
-it('answers nothing that the audit trail can not be told of', async () => {
+it('fails a query on personal columns if the audit record cannot be written', async () => {
   const full = new Proxy(database.pool, {
     get: (pool, name) =>
       name === 'query'
@@ -183,7 +183,7 @@ describe('access to personal columns', () => {
   const wanted = { table: 'gold.envelopes', purpose: 'fraude', reason: 'Caso 4711' };
   const deps = () => ({ db: database.pool, clock: () => now, policies, lake: async () => test.lake });
 
-  it('is granted by another person, and ends by itself', async () => {
+  it('requires another person to grant access, which then expires automatically', async () => {
     const until = '2026-12-20T00:00:00.000Z';
     const { id } = await requestAccess(deps(), reader(), { ...wanted, until });
     const see = async () => (await ask('SELECT requisitante_id FROM gold.envelopes')).rows;
@@ -202,7 +202,7 @@ describe('access to personal columns', () => {
     expect(await listAccess(deps(), reader({ subject: 'jose' }).principal)).toEqual([]);
   });
 
-  it('is not to be had for other purposes, for ever, or twice decided', async () => {
+  it('rejects other purposes, excessive durations and a second decision', async () => {
     const request = (change: object) =>
       requestAccess(deps(), reader(), { ...wanted, until: '2026-12-30T00:00:00.000Z', ...change });
     await expect(request({ purpose: 'marketing' })).rejects.toThrow('See violations');
@@ -214,7 +214,7 @@ describe('access to personal columns', () => {
   });
 });
 
-it('finds the policy of a table, its namespace, or all others', () => {
+it("falls back from a table's policy to its namespace's, then to the default", () => {
   const about = (table: string): string => ownPolicy(policies, table).about;
   expect(about('gold.precos')).toBe(about('gold.*'));
   expect(ownPolicy(policies, 'bronze.x').readers).toBe('admin');

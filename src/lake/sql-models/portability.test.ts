@@ -3,7 +3,7 @@ import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { parseStatement } from '../engines/duckdb-statement.ts';
 import { engineSpecific } from './portability.ts';
 
-it('names the constructs that can give other values on Trino, wherever they stand', async () => {
+it('finds the constructs that may give different values on Trino, anywhere in a query', async () => {
   await using session = await openDuckDb();
   const found = async (sql: string) => engineSpecific((await parseStatement(session.connection, sql)).tree);
   expect(

@@ -71,7 +71,7 @@ describe('public registers (made-up rows)', () => {
   });
 });
 
-describe('formats and places', () => {
+describe('file formats and locations', () => {
   it('loads a folder of every format into one table', async () => {
     await t.file('mixed/a.csv.gz', gzipSync('id;valor\n1;1,50\n'));
     await t.file(
@@ -149,7 +149,7 @@ describe('formats and places', () => {
   });
 });
 
-describe('PostgreSQL', () => {
+describe('PostgreSQL sources', () => {
   it('loads a table with its types, and a query by key', async () => {
     const { pool, url } = t.database;
     await pool.query(`CREATE TABLE "Contratos" (id int, "Razão" text, valor numeric(12,2), taxa numeric, dia date, em timestamptz, ok bool, doc jsonb, bin bytea);
@@ -176,7 +176,7 @@ describe('PostgreSQL', () => {
     ]);
   });
 
-  it('only reads, and keeps the password out of messages and records', async () => {
+  it('uses a read-only transaction, and keeps the password out of messages and run records', async () => {
     const { pool, url } = t.database;
     await pool.query('CREATE SEQUENCE counter');
     await expect(t.load(url, 'pg.none', '--query', "SELECT nextval('counter')")).rejects.toThrow(/read-only/);

@@ -49,7 +49,7 @@ const newReport = async (...args: string[]): Promise<ReportView> =>
   );
 
 describe('lastro report', () => {
-  it('makes a report without a worker and puts its file where it was asked for', async () => {
+  it('creates a report without a worker and writes its file to --out', async () => {
     const out = join(folder, 'ordens.csv');
     const { stdout, stderr } = await report([
       'new',
@@ -91,7 +91,7 @@ describe('lastro report', () => {
     expect(JSON.parse(rows.at(-1)?.detalhe ?? '')).toMatchObject({ purpose: 'Chamado 123 do plantão' });
   });
 
-  it('tells what there is, lists, shows and cancels', async () => {
+  it("lists report kinds and reports, shows a report's status and cancels it", async () => {
     expect((await report(['kinds'])).stdout).toContain('area-orders');
     expect(JSON.parse((await report(['kinds', '--json'])).stdout)).toHaveLength(13);
     const queued = await newReport('--no-wait', '--format', 'ndjson');
@@ -105,7 +105,7 @@ describe('lastro report', () => {
     expect(followed.stdout).toContain('cancelled');
   });
 
-  it('changes nothing with --dry-run, and says all that is wrong', async () => {
+  it('creates nothing with --dry-run, and reports all violations', async () => {
     const count = async () => (await desk.db.query('SELECT FROM relatorios')).rowCount;
     const before = await count();
     expect(
@@ -124,7 +124,7 @@ describe('lastro report', () => {
     expect((await refused(['list', '--status', 'done'])).message).toContain('queued, running');
   });
 
-  it('fails without leaving a file where the report fails', async () => {
+  it('leaves no output file if it is interrupted while the report keeps failing', async () => {
     const out = join(folder, 'never.csv');
     await desk.db.query(
       `ALTER TABLE relatorios ADD CONSTRAINT sabotage CHECK (status_relatorio <> 'concluido') NOT VALID`,

@@ -10,7 +10,7 @@ const clock = new Intl.DateTimeFormat('en', { timeZone: 'America/Sao_Paulo', tim
 const offsetOf = (at: number): string =>
   clock.formatToParts(at).find(({ type }) => type === 'timeZoneName')?.value ?? '';
 
-it('writes instants as they are, on the day that Brasília had', async () => {
+it("writes exact timestamps with Brasília's offset at the time", async () => {
   const instants = {
     '2026-08-01T02:00:00.123Z': '2026-07-31T23:00:00.123-03:00',
     '2018-12-25T01:30:00Z': '2018-12-24T23:30:00-02:00',
@@ -34,7 +34,7 @@ it('writes instants as they are, on the day that Brasília had', async () => {
   }
 });
 
-it('knows how far Brasília is behind UTC, until the law changes it again', () => {
+it("confirms that Brasília's offset has been UTC-3 since `fixedOffsetSince`", () => {
   const since = Date.parse(fixedOffsetSince);
   expect(offsetOf(since - 1)).toBe('GMT-02:00');
   for (let at = since; at < Date.now() + 400 * day; at += day) expect(offsetOf(at)).toBe('GMT-03:00');

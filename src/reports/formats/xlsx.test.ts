@@ -4,7 +4,7 @@ import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { writeXlsx } from './xlsx.ts';
 
 // Two statements at once on one DuckDB connection can crash the process.
-it('has finished reading rows by the time it reports a failure', async () => {
+it('finishes reading rows before it reports a failure', async () => {
   await using session = await openDuckDb();
   const { connection } = session;
   const run = vi.spyOn(connection, 'run');

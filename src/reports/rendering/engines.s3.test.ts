@@ -98,7 +98,7 @@ describe.each(emulatedEngines.slice(0, 2))('a report on %s', (name, open) => {
           .map(({ sql, literals }) => ({ sql, parameters: literals }))
       : started();
 
-  it('has the rights and the parameters in the query, as values beside it', async () => {
+  it("sends the viewer's rights and the request's filters as bound parameters", async () => {
     const client = "O'Brien'); DROP TABLE x; --";
     await produce(
       engine,
@@ -129,14 +129,14 @@ describe.each(emulatedEngines.slice(0, 2))('a report on %s', (name, open) => {
     expect((await produce(engine, area)).length).toBeGreaterThan(0);
   });
 
-  it('fails where the engine fails, and is never an empty one', async () => {
+  it('fails if the engine fails, instead of producing an empty report', async () => {
     if (isTrino) fixture.trino.spoil(500);
     else fixture.athena.spoil({ status: 500, type: 'InternalServerException' }, ...internal);
     await expect(produce(engine, area)).rejects.toThrow(isTrino ? /returned 500/ : /InternalServer/);
     expect(await left()).toEqual([]);
   });
 
-  it('that is cancelled ends the query in the engine', async () => {
+  it("stops the engine's query when the report is cancelled", async () => {
     const stop = new AbortController();
     const cancelled = produce(
       {
@@ -162,7 +162,7 @@ describe('a report on any engine', () => {
   });
   afterAll(() => engine.close());
 
-  it('holds only what the viewer may see', async () => {
+  it('includes only the orders that the viewer may see', async () => {
     const client = rows.find((row) => row.area_id === 'ARE01')?.cliente_requisitante_id ?? '';
     const wanted = (row: SourceRow): boolean =>
       row.cliente_requisitante_id === client || (row.cliente_participante_id?.includes(client) ?? false);
@@ -178,7 +178,7 @@ describe('a report on any engine', () => {
     expect(await produce(engine, request, { viewer: { ...everyone, areas: [] } })).toEqual([]);
   });
 
-  it('counts an order once that is archived while it is made, and misses none', async () => {
+  it('includes an order exactly once if it is archived while the report runs', async () => {
     const [first] = rows.filter((row) => row.area_id === 'ARE01');
     if (!first) throw new Error('expected an order');
     const { arquivado_em: _, ...current } = first;
@@ -210,7 +210,7 @@ const archiveMore = async (): Promise<void> => {
 const internal = Array.from({ length: 5 }, () => ({ status: 500, type: 'InternalServerException' }));
 
 describe('Athena', () => {
-  it('is asked again where it throttles, and nothing is left in the store', async () => {
+  it('retries when Athena throttles, and leaves nothing in the store', async () => {
     const engine = fixture.openAthena(0);
     const busy = { status: 400, type: 'TooManyRequestsException' };
     fixture.athena.spoil(busy, busy);
@@ -225,7 +225,7 @@ describe('Athena', () => {
     await engine.close();
   });
 
-  it('whose files are not those of its manifest, or not all rows, makes no report', async () => {
+  it("fails the report if Athena's UNLOAD output lacks a file or a row", async () => {
     const engine = fixture.openAthena(0);
     fixture.spoilUnload('file');
     await expect(produce(engine, area)).rejects.toThrow(/3 files listed in Athena's manifest, found 2/);

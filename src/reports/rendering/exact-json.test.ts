@@ -63,7 +63,7 @@ const column = async (expression: string, texts: readonly string[]): Promise<unk
 };
 
 describe('masks in SQL', () => {
-  it('are those of maskText', async () => {
+  it('masks text in SQL exactly as maskText does', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(text, { minLength: 50, maxLength: 200 }), async (texts) => {
         expect(await column(maskSql('x'), texts)).toEqual(texts.map(maskText));
@@ -72,7 +72,7 @@ describe('masks in SQL', () => {
     );
   });
 
-  it('are the same for each text of a list', async () => {
+  it('masks each element of a list as maskText does', async () => {
     const list = fc.option(fc.array(fc.option(text, { freq: 5 }), { maxLength: 4 }), { freq: 9 });
     const sql = (texts: readonly (string | null)[] | null): string =>
       texts === null
@@ -93,7 +93,7 @@ describe('masks in SQL', () => {
     );
   });
 
-  it('are looked for in every row that has something to mask, wherever in it', async () => {
+  it('flags every row that has something to mask, in any column', async () => {
     const row = fc.record({
       one: fc.option(text, { freq: 4 }),
       other: fc.option(text, { freq: 4 }),
@@ -150,7 +150,7 @@ describe('masks in SQL', () => {
     ),
   })).value;
 
-  it('keep JSON as it is but for what they mask, with all digits of its numbers', async () => {
+  it('changes only the masked values in JSON, and keeps all digits of its numbers', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(json, { minLength: 30, maxLength: 100 }), async (documents) => {
         const whole = await column(unmarkedJson(preparedJson('x', true), marker), documents);
@@ -164,7 +164,7 @@ describe('masks in SQL', () => {
     );
   });
 
-  it('give members with all their digits when a document is taken apart', async () => {
+  it('keeps all digits of numbers extracted from a JSON document', async () => {
     const digits = await fc.sample(number, 200);
     const documents = digits.map((found) => `{"a":{"b":[${found}],"c":${found}},"texto":"x"}`);
     const prepared = `CAST(${preparedJson('x', false)} AS JSON)`;

@@ -30,8 +30,8 @@ const open = (env: NodeJS.ProcessEnv): ReturnType<typeof openReportMaker> =>
     store: lake.lake.store,
   });
 
-describe('the engine of reports', () => {
-  it('is refused at the start where its settings do not go together', () => {
+describe('the report engine setting', () => {
+  it('rejects inconsistent engine settings at startup', () => {
     expect(() => open({ REPORT_ENGINE: 'trino' })).toThrow(/needs TRINO_URL/);
     expect(() => open({ REPORT_ENGINE: 'athena' })).toThrow(
       /S3 object store \(OBJECT_STORE=s3:\/\/…\).*found file:/,
@@ -39,7 +39,7 @@ describe('the engine of reports', () => {
     expect(() => open({ REPORT_ENGINE: 'oracle' })).toThrow(/REPORT_ENGINE/);
   });
 
-  it('is asked for the archive, and this process is not', async () => {
+  it('reads the archive through the configured engine instead of in this process', async () => {
     await lake.create(archivedOrdersTable, archivedOrdersDefinition);
     const names = archivedOrdersDefinition.columns.map(({ name }) => name);
     const values = names.map((name) =>

@@ -96,10 +96,10 @@ const noHead: ReportHead = {
   coverage: { until: asOf.toISOString(), sources: ['archive'] },
 };
 
-describe('a report', () => {
+describe('produceReport', () => {
   const area = { kind: 'area-orders', parameters: { areaId: 'ARE01' } } as const;
 
-  it('is for those who may see it, and holds only what they may see', async () => {
+  it('rejects unauthorized viewers, and includes only the rows that a viewer may see', async () => {
     const areas = { ...everyone, areas: ['ARE02'] };
     await expect(produce({ ...area, format: 'csv' }, areas)).rejects.toThrow('no access to area');
     const client = busiest(
@@ -122,7 +122,7 @@ describe('a report', () => {
     expect(limited.rows).toBe(expected.length);
   });
 
-  it('is narrowed by period and status, and has the separator and the byte order mark that are asked for', async () => {
+  it('filters by period and status, and uses the requested separator and byte order mark', async () => {
     const [from, to] = ['2026-09-05T00:00:00.000Z', '2026-10-02T00:00:00.000Z'];
     const options = { separator: ';', bom: true } as const;
     const produced = await produce({ ...area, from, to, status: 'concluida', format: 'csv', options });
@@ -142,7 +142,7 @@ describe('a report', () => {
     expect(bytes.toString()).toMatch(/^\ufeffordem_id;area_id;[^\n]*\r\n/);
   });
 
-  it('without rows is a whole file too', async () => {
+  it('writes a valid file for a report without rows', async () => {
     const none = await produce({
       kind: 'order-events',
       parameters: { orderId: 'ord_none' },
@@ -167,7 +167,7 @@ describe('a report', () => {
     }
   });
 
-  it('flat has a column for each member, with the digits of long numbers', async () => {
+  it('flattens JSON into one column per member, keeping the digits of long numbers', async () => {
     const produced = await produce(
       { kind: 'order-rules', parameters: { areaId: 'ARE01' }, format: 'ndjson', options: { json: 'flat' } },
       { ...everyone, unmasked: true },
@@ -195,7 +195,7 @@ describe('a report', () => {
     });
   });
 
-  it('counts an order once, wherever it is', async () => {
+  it('includes an order once even if it is both current and archived', async () => {
     const [first, second, third] = fixture.orders.filter((row) => row.area_id === 'ARE01');
     if (!first || !second || !third) throw new Error('expected three orders');
     const current = ({ arquivado_em: _, ...row }: SourceRow, change: object) => ({
@@ -230,7 +230,7 @@ describe('a report', () => {
     expect(statusOf('ord_new')).toEqual(['em_assinatura']);
   });
 
-  it("takes the archive's word before the desk's, also where an old service wrote no version", async () => {
+  it("prefers an archived order to the desk's copy, even if it has no version", async () => {
     const desk = fixture.database.pool;
     await desk.query(
       `INSERT INTO envelopes (envelope_id, area_id, status_envelope, plataforma_id, meio_assinatura_id, poder,
@@ -265,7 +265,7 @@ describe('a report', () => {
     ]);
   });
 
-  it('is refused, not cut, where its format cannot hold it', async () => {
+  it("rejects a report that exceeds its format's limits instead of truncating it", async () => {
     const tooMany = { ...unwritten, connection: fixture.session.connection, expectedRows: xlsxRowLimit + 1 };
     await expect(writeXlsx(tooMany)).rejects.toThrow(/1048576 rows.*request CSV/);
     await expect(writePdf(tooMany, noHead)).rejects.toThrow(/request CSV/);
@@ -294,7 +294,7 @@ describe('a report', () => {
     expect(await readdir(folder)).toEqual(['order-metadata.csv']);
   });
 
-  it('whose file cannot be written fails, and the process lives', async () => {
+  it('fails without crashing the process if the file cannot be written', async () => {
     const { connection } = fixture.session;
     await connection.run("CREATE OR REPLACE TEMP VIEW one_text AS SELECT 'x' AS texto");
     const file = {
@@ -309,7 +309,7 @@ describe('a report', () => {
     await expect(writeXlsx(file)).rejects.toThrow('ENOENT');
   });
 
-  it('that fails or is stopped leaves nothing', async () => {
+  it('leaves no file after a failure or cancellation', async () => {
     const folder = await mkdtemp(join(fixture.folder, 'file-'));
     const request = { ...area, format: 'csv', options: {} } as const;
     const input = { request, viewer: everyone, asOf };

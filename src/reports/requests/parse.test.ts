@@ -11,8 +11,8 @@ const ask = (change: object = {}) =>
 
 const pointers = (change: object): string[] => ask(change).violations.map(({ pointer }) => pointer);
 
-describe('a request for a report', () => {
-  it('is read with instants in UTC and nothing that was not said', () => {
+describe('parseReportRequest', () => {
+  it('converts times to UTC and adds no fields that were not given', () => {
     const { request } = ask({ from: '2026-01-01T00:00:00-03:00', status: 'concluida' });
     expect(request).toEqual({
       kind: 'participant-events',
@@ -32,18 +32,18 @@ describe('a request for a report', () => {
     ['a control character of Latin-1', 'ord\u0085'],
     ['half a surrogate pair', 'ord\ud800'],
     ['nothing', ''],
-  ])('is refused where a value has %s, with a pointer to it', (_, value) => {
+  ])('rejects a parameter that has %s, with a pointer to it', (_, value) => {
     expect(pointers({ parameters: { participantId: '52998224725', orderId: value } })).toContain(
       '/parameters/orderId',
     );
   });
 
-  it('may name what is odd and still an id', () => {
+  it('accepts an id with unusual but valid characters', () => {
     const odd = "=cmd|' /C calc'!A0 שלום 👨‍👩‍👧";
     expect(ask({ parameters: { participantId: odd } }).request?.parameters).toEqual({ participantId: odd });
   });
 
-  it('is told all that is wrong at once', () => {
+  it('reports all violations at once', () => {
     const wrong = {
       parameters: { areaId: 'ARE01', contractId: 'CT1', owner: 'x' },
       from: '2026-02-01T00:00:00Z',

@@ -32,14 +32,14 @@ const forbidden = { status: 403, body: { type: '/problems/forbidden' } };
 let n = 0;
 const fresh = (change: object = {}) => eventsOf(`ord-${n++}`, change);
 
-describe('rights that are withdrawn', () => {
+describe('withdrawn rights', () => {
   // A withdrawal takes seconds to propagate, so the cases run concurrently, each with its own client.
   it.concurrent.each<[string, string, Right | null]>([
     ['all', 'CRD01', null],
     ['the area', 'CRD02', { type: 'area', value: 'CRD02' }],
     ['the scope', 'CAM01', { type: 'scope', value: 'reports:unmasked' }],
   ])(
-    'before the request refuse it, after it fail it, after its end keep its file back: %s',
+    'rejects new requests, fails queued reports and blocks downloads after a withdrawal of %s',
     async (_, area, right) => {
       const { body: done } = await ask(fresh({ unmasked: true }), area);
       await make(done);
@@ -67,8 +67,8 @@ describe('rights that are withdrawn', () => {
   );
 });
 
-describe('a token with fewer rights than the file was made with', () => {
-  it('does not get it', async () => {
+describe('a token with limited rights', () => {
+  it('denies a download to a token with fewer rights than the file was generated with', async () => {
     const { body: done } = await ask(fresh({ unmasked: true }));
     await make(done);
     const narrow = await desk.token('CRD01', 'reports:read orders:review');
@@ -78,7 +78,7 @@ describe('a token with fewer rights than the file was made with', () => {
     );
   });
 
-  it('can not ask for unmasked data, nor for a report that is not for it', async () => {
+  it('rejects requests for unmasked data or another area without the right', async () => {
     const as = await desk.token('CRD01', 'reports:read reports:write');
     for (const body of [
       fresh({ unmasked: true }),

@@ -6,23 +6,26 @@ import { mayAccessFile, viewerOf, withoutWithdrawnRights } from './rights.ts';
 
 const set = (...items: string[]) => new Set(items);
 
-describe('what a token lets its bearer see', () => {
+describe('viewerOf', () => {
   it.each([
     ['an area', set('CRD01'), set(), ['CRD01'], 'all'],
     ['a client of the bank', set(), set('12ABC34501DE35'), 'all', ['12ABC34501DE35']],
     ['both', set('CRD01'), set('12ABC34501DE35'), ['CRD01'], ['12ABC34501DE35']],
     ['every area', set('*'), set(), 'all', 'all'],
     ['nothing at all', set(), set(), [], 'all'],
-  ])('that names %s', (_, areas, clients, seenAreas, seenClients) => {
-    expect(viewerOf({ areas, clients, scopes: set('reports:read') }, false)).toEqual({
-      areas: seenAreas,
-      clients: seenClients,
-      unmasked: false,
-      scopes: ['reports:read'],
-    });
-  });
+  ])(
+    'derives the visible areas and clients from a token that names %s',
+    (_, areas, clients, seenAreas, seenClients) => {
+      expect(viewerOf({ areas, clients, scopes: set('reports:read') }, false)).toEqual({
+        areas: seenAreas,
+        clients: seenClients,
+        unmasked: false,
+        scopes: ['reports:read'],
+      });
+    },
+  );
 
-  it('is masked unless it is asked for and allowed', () => {
+  it('masks data unless unmasking is both requested and allowed', () => {
     const of = (scope: string, asked: boolean) =>
       viewerOf({ areas: set('CRD01'), clients: set(), scopes: set(scope) }, asked).unmasked;
     expect([of('reports:unmasked', true), of('reports:unmasked', false), of('reports:read', true)]).toEqual([
@@ -55,7 +58,7 @@ const seen = (viewer: ReportViewer | null) =>
     ),
   );
 
-describe('a viewer whose rights were withdrawn', () => {
+describe('withoutWithdrawnRights', () => {
   const asker = { clientId: 'area-A', subject: 'maria' };
   const withdrawal = { ...asker, id: 'wdr_1', reason: 'x', by: 'plantão', at: new Date(0) };
   const rights: fc.Arbitrary<Right | null> = fc.oneof(
@@ -65,7 +68,7 @@ describe('a viewer whose rights were withdrawn', () => {
     fc.constant(null),
   );
 
-  it('never sees more, and nothing of what was withdrawn', () => {
+  it("never widens a viewer's access, and removes everything that was withdrawn", () => {
     fc.assert(
       fc.property(viewers, fc.array(rights, { maxLength: 4 }), (viewer, taken) => {
         const withdrawals = taken.map((right) => ({ ...withdrawal, right }));
@@ -89,8 +92,8 @@ describe('a viewer whose rights were withdrawn', () => {
   });
 });
 
-describe('a file that was made with other rights', () => {
-  it('is only for those who may see all that is in it', () => {
+describe('mayAccessFile', () => {
+  it('allows a file only to viewers who may see everything in it', () => {
     fc.assert(
       fc.property(viewers, viewers, (now, used) => {
         const mine = new Set(seen(now));

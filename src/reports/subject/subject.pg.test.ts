@@ -56,8 +56,8 @@ afterEach(() => {
 const asked = (body: object, as = admin) =>
   desk.call<SubjectReport>('POST', '/v1/reports/subject', { as, body });
 
-describe('the report on one person (LGPD, art. 18)', () => {
-  it('has the orders of the desk, the archive and issued reports; other people stay masked', async () => {
+describe('the subject access report (LGPD, art. 18)', () => {
+  it('includes desk orders, archived orders and issued reports, with other people masked', async () => {
     const order = await desk.decide(
       orderOf('alone', { requester: { type: 'person', document: person }, requestedBy: person }),
     );
@@ -88,7 +88,7 @@ describe('the report on one person (LGPD, art. 18)', () => {
     expect(await readdir(join(desk.home, 'tmp')).then((names) => names.length)).toBeLessThanOrEqual(1);
   });
 
-  it('is for administrators, with a valid CPF and a purpose, and says nothing of what was sent', async () => {
+  it('requires an administrator, a valid CPF and a purpose, and does not echo invalid input', async () => {
     const area = await desk.token('CRD01', 'reports:read reports:write reports:unmasked');
     expect((await asked({ document: person, purpose }, area)).status).toBe(403);
     for (const body of [
@@ -102,12 +102,12 @@ describe('the report on one person (LGPD, art. 18)', () => {
     }
   });
 
-  it('is over all areas, so it is for nobody who may see some', async () => {
+  it('rejects an administrator of only some areas', async () => {
     const ofArea = await desk.token('CRD01', 'admin');
     expect((await asked({ document: person, purpose }, ofArea)).status).toBe(403);
   });
 
-  it('is in the audit trail under the opaque id, also from the terminal', async () => {
+  it("audits the access under the person's opaque id, also from the CLI", async () => {
     const run = await runCommand(register, ['report', 'subject', '-', '--purpose', purpose], {
       pool: desk.db,
       env: { LASTRO_HOME: desk.home },
@@ -125,7 +125,7 @@ describe('the report on one person (LGPD, art. 18)', () => {
     expect(run.stderr).not.toContain(person);
   });
 
-  it('fails as a whole where a part can not be read', async () => {
+  it('fails entirely if any part cannot be read', async () => {
     const { store } = desk.parts.store;
     const files: string[] = [];
     for await (const { key } of store.list('')) if (key.endsWith('.parquet')) files.push(key);

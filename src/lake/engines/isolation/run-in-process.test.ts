@@ -18,24 +18,24 @@ const ask = async (sql: string, signal = new AbortController().signal): Promise<
   return batches.flatMap(({ rows }) => [...rows]);
 };
 
-it('answers, and says in its own words what is wrong', async () => {
+it("returns rows from a child process, and passes on DuckDB's errors", async () => {
   expect(await ask('SELECT 42')).toEqual([[42]]);
   await expect(ask('SELECT x')).rejects.toThrow('Binder Error');
 });
 
-it('ends a query whose values DuckDB does not count as memory', async () => {
+it('kills a query that exceeds the memory limit with values that DuckDB does not count', async () => {
   await expect(
     ask("SELECT sum(length(repeat('x', 10000000 + i::INT))) FROM range(2000) t(i)"),
   ).rejects.toThrow('Out of Memory');
 });
 
-it('fails alone when no process can be started', async () => {
+it('fails only the query if the child process cannot be started', async () => {
   const { execPath } = process;
   process.execPath = join(folder, 'nothing');
   await expect(ask('SELECT 1').finally(() => (process.execPath = execPath))).rejects.toThrow('ENOENT');
 });
 
-it('ends with its signal, and leaves nothing', async () => {
+it('stops the query on abort and leaves no temporary files', async () => {
   await expect(ask('SELECT count(*) FROM range(1000000000000)', AbortSignal.timeout(50))).rejects.toThrow(
     'timeout',
   );

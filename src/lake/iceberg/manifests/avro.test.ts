@@ -18,7 +18,7 @@ const schema: AvroSchema = {
 };
 
 describe('Avro files', () => {
-  it('keep 64-bit longs, field ids and metadata', () => {
+  it('round-trips 64-bit longs, field ids and metadata', () => {
     const long = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
     const record = fc.record({
       id: long,
@@ -36,19 +36,19 @@ describe('Avro files', () => {
     );
   });
 
-  it('of one schema are read by one type, which takes longer to make than a small file to read', () => {
+  it('reuses one compiled type for files with the same schema', () => {
     const [one, other] = [1n, 2n].map((id) =>
       readAvro(writeAvro(schema, [{ id, at: null, b: [] }], {}), 'x'),
     );
     expect(one?.records[0]?.constructor).toBe(other?.records[0]?.constructor);
   });
 
-  it('take many blocks', () => {
+  it('round-trips a file of several blocks', () => {
     const records = Array.from({ length: 12_001 }, (_, id) => ({ id: BigInt(id), at: null, b: [] }));
     expect(readAvro(writeAvro(schema, records, {}), 'x').records).toHaveLength(12_001);
   });
 
-  it('that are cut, damaged or of another codec are refused, never read in part', () => {
+  it('rejects a truncated or corrupt file and an unsupported codec', () => {
     const whole = writeAvro(schema, [{ id: 1n, at: null, b: [Buffer.alloc(100)] }], {});
     expect(() => readAvro(Buffer.from('hello'), 'm.avro')).toThrow('m.avro is not a valid Avro file');
     const header = whole.indexOf(whole.subarray(-16)) + 16;

@@ -76,7 +76,7 @@ const manifestFile = (path: string, length: number, files: number): ManifestFile
 });
 
 describe('manifestCache', () => {
-  it('reads a manifest once, and drops the one that was asked for longest ago', async () => {
+  it('reads a manifest once, and evicts the least recently used one', async () => {
     const { ask } = await fixture(5, [2, 2, 2]);
     expect([await ask(0), await ask(1), await ask(0), await ask(1)]).toEqual([1, 1, 0, 0]);
     expect(await ask(0)).toBe(0);
@@ -84,14 +84,14 @@ describe('manifestCache', () => {
     expect([await ask(0), await ask(2), await ask(1)]).toEqual([0, 0, 1]);
   });
 
-  it('never keeps more entries than its bound', async () => {
+  it('never caches more entries than its limit', async () => {
     const { ask } = await fixture(3, [4, 3]);
     expect([await ask(0), await ask(0)]).toEqual([1, 1]);
     expect([await ask(1), await ask(1)]).toEqual([1, 0]);
     expect([await ask(0), await ask(1)]).toEqual([1, 0]);
   });
 
-  it('counts a manifest once that is read twice at the same time', async () => {
+  it('counts a manifest once if it is read twice concurrently', async () => {
     const { store, manifests, read, ask } = await fixture(4, [2, 2]);
     const first = manifests[0] as ManifestFile;
     await Promise.all([read(store, metadata, first), read(store, metadata, first)]);
@@ -99,7 +99,7 @@ describe('manifestCache', () => {
     expect([await ask(0), await ask(1)]).toEqual([0, 0]);
   });
 
-  it('keeps no failure', async () => {
+  it('does not cache a failed read', async () => {
     const { store, manifests, read, ask } = await fixture(5, [2]);
     const manifest = manifests[0] as ManifestFile;
     const bytes = await (await store.get('t/metadata/0.avro')).bytes();
@@ -111,7 +111,7 @@ describe('manifestCache', () => {
     expect([await ask(0), await ask(0)]).toEqual([1, 0]);
   });
 
-  it('keeps stores of one URL apart, and what a manifest inherits from its list', async () => {
+  it('caches separately per store object and per inherited sequence number', async () => {
     const one = await fixture(5, [2]);
     const { store: other } = openMemoryStore();
     const manifest = one.manifests[0] as ManifestFile;

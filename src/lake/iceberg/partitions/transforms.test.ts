@@ -45,18 +45,18 @@ describe('partition transforms', () => {
     ['truncate[10]', 'decimal(9,2)', '-0.05', -10n],
     ['truncate[3]', 'string', 'iceberg', 'ice'],
     ['truncate[2]', 'string', '😀😀😀', '😀😀'],
-  ])('%s of %s %s is %s', (transform, type, text, expected) => {
+  ])('computes %s of %s %s as %s', (transform, type, text, expected) => {
     expect(applyTransform(transform, type, sampleOf(type, text))).toEqual(expected);
   });
 
-  it('refuses transforms that do not take the type', () => {
+  it('rejects a transform that is invalid or does not support the column type', () => {
     expect(() => parseTransform('day', 'string')).toThrow('cannot partition');
     expect(() => parseTransform('bucket[0]', 'int')).toThrow('expected identity');
     expect(() => parseTransform('bucket[4]', 'double')).toThrow('cannot partition');
     expect(() => parseTransform('zorder', 'int')).toThrow('expected identity');
   });
 
-  it('gives the same in SQL as here', async () => {
+  it('computes the same partition values in SQL as in TypeScript', async () => {
     const session = await openDuckDb();
     registerBucket(session.connection);
     const samples: Record<string, string[]> = {

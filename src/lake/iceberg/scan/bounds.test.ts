@@ -7,7 +7,7 @@ import { decodeValue, encodeValue, lowerBound, upperBound } from './bounds.ts';
 
 const hex = (bytes: Uint8Array | null): string => (bytes ? Buffer.from(bytes).toString('hex') : 'none');
 
-describe('single values', () => {
+describe('binary encoding of bounds', () => {
   // Cases follow the table in the Iceberg spec, appendix D. The bytes were computed independently with
   // Python's struct.
   it.each<[Type, string, string]>([
@@ -25,7 +25,7 @@ describe('single values', () => {
     ['decimal(9,2)', '-0.01', 'ff'],
     ['decimal(9,2)', '1.28', '0080'],
     ['decimal(9,2)', '-1.28', '80'],
-  ])('%s %s is %s', (type, text, expected) => {
+  ])('encodes %s %s as %s', (type, text, expected) => {
     const value = literalValue(type, type === 'boolean' ? text === 'true' : text);
     const bytes = encodeValue(type, value);
     expect(hex(bytes)).toBe(expected);
@@ -37,12 +37,12 @@ describe('single values', () => {
     expect(decodeValue('double', encodeValue('float', 1.5))).toBe(1.5);
   });
 
-  it('gives both zeros their place', () => {
+  it('uses -0 as the lower bound of zero and +0 as the upper bound', () => {
     expect(hex(lowerBound('double', 0))).toBe('0000000000000080');
     expect(hex(upperBound('double', -0))).toBe('0000000000000000');
   });
 
-  it('cuts text at 16 code points, raising the last of an upper bound', () => {
+  it('truncates string bounds to 16 code points, incrementing the last one of an upper bound', () => {
     expect(Buffer.from(lowerBound('string', 'a'.repeat(20))).toString()).toBe('a'.repeat(16));
     expect(Buffer.from(upperBound('string', 'a'.repeat(20)) ?? []).toString()).toBe(`${'a'.repeat(15)}b`);
     expect(upperBound('string', '\u{10ffff}'.repeat(17))).toBeNull();

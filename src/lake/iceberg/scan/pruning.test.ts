@@ -114,8 +114,8 @@ const rowsSql = (rows: readonly Record<string, string | null | undefined>[]): st
   return `(${selects.join(' UNION ALL ')})`;
 };
 
-describe('leaving files out', () => {
-  it('never leaves out a file that has a matching row, by bounds or by partition', async () => {
+describe('file pruning', () => {
+  it('never prunes a file that has a matching row, by bounds or by partition', async () => {
     let left = 0;
     const check = async (
       rows: Record<string, string | null>[],

@@ -121,8 +121,8 @@ const data = (from: number, to: number): Promise<string> =>
     'id: 1, area: 2',
   );
 
-describe('row deletes of other engines', () => {
-  it('by position apply to the file that they name, up to their sequence number', async () => {
+describe('delete files of other engines', () => {
+  it('applies position deletes to the file that they name, up to their sequence number', async () => {
     const [one, two] = [await data(0, 5), await data(10, 15)];
     const deletes = await parquet(
       `SELECT * FROM (VALUES ('${one}', 0::BIGINT), ('${one}', 3), ('${two}', 4)) v(file_path, pos)`,
@@ -136,7 +136,7 @@ describe('row deletes of other engines', () => {
     expect(await idsOf(table)).toEqual([1, 2, 4, 10, 11, 12, 13, 14]);
   });
 
-  it('by equality apply to older files only, and null equals null', async () => {
+  it('applies equality deletes to older files only, treating nulls as equal', async () => {
     const [old, same] = [await data(0, 5), await data(1, 6)];
     const withNull = await parquet(`SELECT NULL::BIGINT AS id, 'x' AS area`, 'id: 1, area: 2');
     const deletes = await parquet(`SELECT unnest([1, 3, NULL])::BIGINT AS id`, 'id: 1');
@@ -149,7 +149,7 @@ describe('row deletes of other engines', () => {
     expect(await idsOf(table)).toEqual([0, 1, 2, 2, 3, 4, 4, 5]);
   });
 
-  it('by equality of two columns, one of which the table has dropped since', async () => {
+  it('applies an equality delete on two columns after one of them was dropped', async () => {
     const path = await data(0, 6);
     const deletes = await parquet(
       `SELECT * FROM (VALUES (2::BIGINT, 'A0'), (3, 'A0')) v(id, area)`,
@@ -173,8 +173,8 @@ describe('row deletes of other engines', () => {
   });
 });
 
-describe('what could be read wrongly is refused', () => {
-  it('files of other formats and deletion vectors', async () => {
+describe('unsupported tables', () => {
+  it('rejects non-Parquet files and deletion vectors', async () => {
     const orc = await tableOf([{ file: file('/x.orc', { format: 'ORC' }), sequence: 1 }]);
     await expect(planFiles({ store }, orc)).rejects.toThrow('in ORC format');
     const vector = await tableOf([
@@ -183,7 +183,7 @@ describe('what could be read wrongly is refused', () => {
     await expect(planFiles({ store }, vector)).rejects.toThrow('deletion vector');
   });
 
-  it('files without field ids, which would come out as nulls', async () => {
+  it('rejects files without field ids, which would read as nulls', async () => {
     const path = await parquet("SELECT 1::BIGINT AS id, 'A' AS area", null);
     const entries = [{ file: file(path), sequence: 1 }];
     const mapped = await tableOf(entries, (metadata) => ({
@@ -198,7 +198,7 @@ describe('what could be read wrongly is refused', () => {
     expect(await idsOf(good)).toEqual([0, 1]);
   });
 
-  it('struct members that were renamed, or dropped and made again', async () => {
+  it('rejects struct members that were renamed, or dropped and re-created', async () => {
     const member = (id: number, name: string) => ({ id, name, required: false, type: 'long' as const });
     const withStruct = (schemaId: number, members: ReturnType<typeof member>[], name = 's') => ({
       type: 'struct' as const,
@@ -223,8 +223,8 @@ describe('what could be read wrongly is refused', () => {
   });
 });
 
-describe('values that statistics leave out', () => {
-  it('NaN is above every number, also where a file of another engine has no word of it', async () => {
+describe('values that Parquet statistics omit', () => {
+  it("sorts NaN above every number even if a file's statistics omit it", async () => {
     const columns = [
       { name: 'i', type: 'long' },
       { name: 'x', type: 'double' },
