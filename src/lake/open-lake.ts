@@ -74,12 +74,17 @@ export const openConfiguredLake = async ({
     lake,
     publish: async () => {
       // A failure of one publisher must not stop the other.
-      const [told, kept] = await Promise.allSettled([
+      const [mirrorResult, hiveResult] = await Promise.allSettled([
         mirror?.publishAll(lake.warehouse),
         listTables(lake).then(publishHive),
       ]);
-      for (const each of [told, kept]) if (each.status === 'rejected') throw each.reason;
-      return (told.status === 'fulfilled' ? told.value : undefined) ?? { published: [], removed: [] };
+      for (const each of [mirrorResult, hiveResult]) if (each.status === 'rejected') throw each.reason;
+      return (
+        (mirrorResult.status === 'fulfilled' ? mirrorResult.value : undefined) ?? {
+          published: [],
+          removed: [],
+        }
+      );
     },
     publishChanged,
     close: async () => {

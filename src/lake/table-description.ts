@@ -59,11 +59,11 @@ export const describeTable = async (lake: Lake, table: Table) => {
     // Branches and tags besides main.
     refs: Object.entries(metadata.refs)
       .filter(([ref]) => ref !== mainBranch)
-      .map(([ref, { type, 'snapshot-id': at, 'max-ref-age-ms': most }]) => ({
+      .map(([ref, { type, 'snapshot-id': at, 'max-ref-age-ms': maxAgeMs }]) => ({
         name: ref,
         type,
         snapshotId: at,
-        maxAgeMs: most ?? null,
+        maxAgeMs: maxAgeMs ?? null,
       })),
   };
 };

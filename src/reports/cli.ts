@@ -27,8 +27,8 @@ Examples:
 These commands use the database directly, so API permissions do not apply. Each use is audited with its purpose.
 Exit codes: 0 success, 1 the report failed or was not found, 2 invalid usage.`,
     );
-  addAsking(report, context);
-  addLooking(report, context);
+  addRequestCommands(report, context);
+  addQueryCommands(report, context);
   addRights(report, context);
 };
 
@@ -45,7 +45,7 @@ const pair = (text: string, before: Record<string, string> = {}): Record<string,
   return { ...before, [name]: value };
 };
 
-const addAsking = (report: Command, context: CliContext): void => {
+const addRequestCommands = (report: Command, context: CliContext): void => {
   report
     .command('kinds')
     .description('list the report kinds with their parameters and columns')
@@ -75,7 +75,7 @@ const addAsking = (report: Command, context: CliContext): void => {
     .action(async (kind, options) => (await load()).newCommand(context, kind, options));
 };
 
-const addLooking = (report: Command, context: CliContext): void => {
+const addQueryCommands = (report: Command, context: CliContext): void => {
   report
     .command('list')
     .description('list the reports of all users, newest first')

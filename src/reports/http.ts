@@ -74,7 +74,7 @@ const placeDescription =
   "Returns 202 with the report's current state; poll `Location` after `Retry-After` seconds. Returns 200 if the report finished within `wait` seconds, or if the file of a recent identical request was reused. A retry with the same `Idempotency-Key` and body within 24 hours returns the first response. A 429 `report-limit` error states which limit was reached and when to retry.";
 
 /** The Retry-After value for polling an unfinished report, in seconds. */
-const lookAgain = '2';
+const retryAfterSeconds = '2';
 
 /** HTTP routes to request, list, cancel and download reports. */
 export const reportRoutes =
@@ -118,7 +118,7 @@ export const reportRoutes =
         const id = placed.location.split('/').at(-1) ?? '';
         const now = wait > 0 && placed.status === 202 ? await waitForReport(deps.db, id, wait) : null;
         if (now && isEnded(now)) return reply.code(200).send(reportView(now, deps.clock()));
-        if (placed.status === 202) void reply.header('retry-after', lookAgain);
+        if (placed.status === 202) void reply.header('retry-after', retryAfterSeconds);
         return reply
           .code(placed.status as 202)
           .serializer((text: string) => text)
@@ -163,7 +163,7 @@ export const reportRoutes =
       }),
       async (request, reply) => {
         const report = await findReport(deps.db, principalOf(request), request.params.reportId);
-        if (!isEnded(report)) void reply.header('retry-after', lookAgain);
+        if (!isEnded(report)) void reply.header('retry-after', retryAfterSeconds);
         return reportView(report, deps.clock());
       },
     );

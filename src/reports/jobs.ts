@@ -82,7 +82,7 @@ export type ReportWorkDeps = RunDeps &
 export const workOnReports = async (deps: ReportWorkDeps): Promise<{ stop: () => void }> => {
   const { jobs, db, sendMail } = deps;
   const stopping = new AbortController();
-  const takeTurn = async (attempt: number): Promise<void> => {
+  const runNextReport = async (attempt: number): Promise<void> => {
     const made = await runReport(deps, { signal: stopping.signal });
     // A dead process's job can be redelivered before its lease expires, so queue another for after the
     // expiry.
@@ -92,7 +92,7 @@ export const workOnReports = async (deps: ReportWorkDeps): Promise<{ stop: () =>
   // One worker per slot: jobs fetched in a batch also complete together, so a small report would wait for a
   // large one.
   for (let slot = 0; slot < deps.concurrency; slot++)
-    await jobs.work(reportQueue, 1, (_, { attempt }) => takeTurn(attempt));
+    await jobs.work(reportQueue, 1, (_, { attempt }) => runNextReport(attempt));
   if (sendMail)
     await jobs.work(mailQueue, 4, (job, context) => deliverMail({ ...deps, send: sendMail }, job, context));
   await jobs.work(housekeepingQueue, 1, async () => {

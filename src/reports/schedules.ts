@@ -106,7 +106,7 @@ const viewOf = (row: Row): Schedule => ({
  * Returns SQL for the first occurrence after `at`: 06:00 São Paulo time on the next day, week or month. Both
  * arguments are SQL.
  */
-const turnAfter = (at: string, every: string): string =>
+const nextOccurrenceSql = (at: string, every: string): string =>
   `(date_trunc(${every}, ${at} AT TIME ZONE 'America/Sao_Paulo' - interval '6 hours') + ('1 ' || ${every})::interval + interval '6 hours') AT TIME ZONE 'America/Sao_Paulo'`;
 
 const longestDays = 366;
@@ -155,7 +155,7 @@ export const scheduleRoutes =
         };
         const { rows } = await db.query<Row>(
           `INSERT INTO relatorios_programados (programa_id, cliente_id, solicitante, direitos, pedido, cada, dias, proximo, ate)
-           VALUES ($1, $2, $3, $4, $5, $6, $7, ${turnAfter('$8::timestamptz', '$6::text')}, $9) RETURNING *`,
+           VALUES ($1, $2, $3, $4, $5, $6, $7, ${nextOccurrenceSql('$8::timestamptz', '$6::text')}, $9) RETURNING *`,
           [
             newId('prg', now),
             principal.clientId,
@@ -225,7 +225,7 @@ export const submitScheduledReports = async (deps: SubmitDeps & { readonly log: 
   );
   let placed = 0;
   for (const row of rows) {
-    const failure = await placeTurn(deps, row).catch((error: unknown) => {
+    const failure = await submitOccurrence(deps, row).catch((error: unknown) => {
       log.error(
         { err: error, scheduleId: row.programa_id },
         'could not start a scheduled report; retrying in a minute',
@@ -234,12 +234,12 @@ export const submitScheduledReports = async (deps: SubmitDeps & { readonly log: 
     });
     if (failure === 'later') continue;
     if (failure === null) placed += 1;
-    await moveOn(db, row, { now, failure });
+    await advanceSchedule(db, row, { now, failure });
   }
   return placed;
 };
 
-const placeTurn = async (deps: SubmitDeps, row: Row): Promise<string | null> => {
+const submitOccurrence = async (deps: SubmitDeps, row: Row): Promise<string | null> => {
   const { scopes, areas, clients } = row.direitos;
   const principal = {
     clientId: row.cliente_id,
@@ -251,13 +251,13 @@ const placeTurn = async (deps: SubmitDeps, row: Row): Promise<string | null> => 
   const to = row.proximo;
   const from = row.dias === null ? undefined : new Date(to.getTime() - row.dias * 86_400_000);
   const period = { ...(from ? { from: from.toISOString() } : {}), to: to.toISOString() };
-  const turn = `${row.programa_id}/${to.toISOString()}`;
+  const occurrenceKey = `${row.programa_id}/${to.toISOString()}`;
   try {
     await submitReport(
       deps,
-      { principal, requestId: turn, origin: 'api' },
+      { principal, requestId: occurrenceKey, origin: 'api' },
       { ...row.pedido, ...period },
-      turn,
+      occurrenceKey,
     );
     return null;
   } catch (error) {
@@ -270,13 +270,13 @@ const placeTurn = async (deps: SubmitDeps, row: Row): Promise<string | null> => 
  * Advances a schedule to its first occurrence after now, so occurrences missed during downtime produce only
  * one report.
  */
-const moveOn = (
+const advanceSchedule = (
   db: Db,
   { programa_id: id, proximo: due }: Row,
   { now, failure }: { now: Date; failure: string | null },
 ) =>
   db.query(
-    `UPDATE relatorios_programados SET proximo = ${turnAfter('$3::timestamptz', 'cada')}, falha = $4
+    `UPDATE relatorios_programados SET proximo = ${nextOccurrenceSql('$3::timestamptz', 'cada')}, falha = $4
      WHERE programa_id = $1 AND proximo = $2`,
     [id, due, now, failure],
   );

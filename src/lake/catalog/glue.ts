@@ -110,10 +110,10 @@ const databases = async (client: GlueClient): Promise<string[]> =>
 
 const getTable = async ({ client }: Place, table: TableName): Promise<GlueTable | null> => {
   try {
-    const answer = await client.send(
+    const response = await client.send(
       new GetTableCommand({ DatabaseName: table.namespace, Name: table.name }),
     );
-    return answer.Table ?? null;
+    return response.Table ?? null;
   } catch (error) {
     if (error instanceof EntityNotFoundException) return null;
     throw error;

@@ -129,7 +129,7 @@ export const setHiveManifests = async (lake: Lake, table: Table, on: boolean): P
   return changed;
 };
 
-const lookAgainAfterMs = 3_600_000;
+const recheckAfterMs = 3_600_000;
 
 /**
  * Returns a function that brings tables' Hive manifests up to date with the catalog. A published table is
@@ -143,7 +143,7 @@ export const openHivePublisher = (lake: Lake): ((tables: readonly TableName[]) =
     const known = shown.get(name);
     const now = lake.clock().getTime();
     const current = await lake.catalog.load(table);
-    if (known && known.location === current?.metadataLocation && now - known.at < lookAgainAfterMs) return;
+    if (known && known.location === current?.metadataLocation && now - known.at < recheckAfterMs) return;
     shown.delete(name);
     const location = await refreshHiveManifests(lake, name);
     if (location !== undefined) shown.set(name, { location, at: now });

@@ -105,8 +105,8 @@ const publish = async ({ from, to }: { from: Catalog; to: Catalog }, table: Tabl
     const current = await from.load(table);
     if ((shown?.metadataLocation ?? null) === (current?.metadataLocation ?? null)) return false;
     if (shown && shown.published !== shown.metadataLocation) throw foreignCommit(table);
-    const answer = await to.swap(table, { from: shown, to: current?.metadataLocation ?? null });
-    if (answer === 'done') return true;
+    const outcome = await to.swap(table, { from: shown, to: current?.metadataLocation ?? null });
+    if (outcome === 'done') return true;
   }
   throw new Error(
     `${formatTableName(table)} is being published concurrently by other processes; try again later`,

@@ -90,7 +90,7 @@ export const runShell = async (context: CliContext, deps: ShellDeps): Promise<vo
     }
   });
   await write(stderr, 'SQL over the lake. Type .help for help.\n');
-  const answer = async (sql: string): Promise<void> => {
+  const runQuery = async (sql: string): Promise<void> => {
     running = new AbortController();
     const begun = performance.now();
     try {
@@ -116,7 +116,7 @@ export const runShell = async (context: CliContext, deps: ShellDeps): Promise<vo
     if (command === '.tables') {
       const tables = await listTables(await deps.lake());
       await write(stdout, tables.map((table) => `${formatTableName(table)}\n`).join('') || 'no tables\n');
-    } else if (command === '.schema' && value !== '') await answer(`DESCRIBE ${value}`);
+    } else if (command === '.schema' && value !== '') await runQuery(`DESCRIBE ${value}`);
     else if (command === '.format' && Object.hasOwn(writers, value)) state.format = value as TextFormat;
     else if (command === '.timer') state.timer = value !== 'off';
     else await write(stderr, help);
@@ -132,7 +132,7 @@ export const runShell = async (context: CliContext, deps: ShellDeps): Promise<vo
       if (/;\s*$/.test(line)) {
         const sql = typed;
         typed = '';
-        await answer(sql);
+        await runQuery(sql);
       }
     }
     lines.setPrompt(typed.trim() === '' ? 'lastro> ' : '   ...> ');

@@ -75,7 +75,7 @@ export const openAthenaEngine = (options: AthenaOptions): LakeEngine => {
       signal.throwIfAborted();
       running = await startQuery(client, options, statement, queryOptions);
       const id = running;
-      const execution = await untilOver(client, id, options.pollMs ?? 100, signal);
+      const execution = await pollUntilFinished(client, id, options.pollMs ?? 100, signal);
       running = undefined;
       yield* read(execution, id, signal);
     } catch (error) {
@@ -160,7 +160,7 @@ const startQuery = async (
   return started.QueryExecutionId;
 };
 
-const untilOver = async (
+const pollUntilFinished = async (
   client: AthenaClient,
   id: string,
   pollMs: number,
@@ -189,9 +189,9 @@ async function* pages(
   execution: QueryExecution,
   signal: AbortSignal,
 ): AsyncGenerator<Omit<Batch, 'truncated'>> {
-  const answer = paginateGetQueryResults({ client }, { QueryExecutionId: id }, { abortSignal: signal });
+  const paginator = paginateGetQueryResults({ client }, { QueryExecutionId: id }, { abortSignal: signal });
   let first = true;
-  for await (const page of answer) {
+  for await (const page of paginator) {
     const columns = (page.ResultSet?.ResultSetMetadata?.ColumnInfo ?? []).map((info) => ({
       name: info.Name ?? '',
       type: info.Type === 'decimal' ? `decimal(${info.Precision}, ${info.Scale})` : (info.Type ?? 'unknown'),

@@ -45,7 +45,7 @@ type PlanDeps = {
 };
 
 /** Maximum nesting depth of views. Anything deeper is treated as a cycle. */
-const deepest = 10;
+const maxViewDepth = 10;
 
 /**
  * Plans one view per table and version, in dependency order. References to the same version share a view over
@@ -119,7 +119,7 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
   const seeView = async ({ at }: TableReference, view: LakeView, depth: number): Promise<void> => {
     if (at !== undefined)
       throw new QueryError(`${view.name} is a view and has no versions: use AT on the tables that it reads`);
-    if (depth === deepest)
+    if (depth === maxViewDepth)
       throw new QueryError(`the view ${view.name} refers to itself`, { fault: 'engine' });
     await see(await parseStatement(connection, view.sql), depth + 1);
   };

@@ -41,7 +41,7 @@ export const openDuckDbEngine = ({
   concurrency = 2,
   isolated = false,
 }: DuckDbEngineDeps): LakeEngine => {
-  const turns = bulkhead(concurrency, Number.MAX_SAFE_INTEGER);
+  const slots = bulkhead(concurrency, Number.MAX_SAFE_INTEGER);
   const closing = new AbortController();
 
   const run = async function* <T>(
@@ -51,7 +51,7 @@ export const openDuckDbEngine = ({
     const { signal, clear } = querySignal(options, closing.signal);
     const over = Promise.withResolvers<void>();
     try {
-      await takeTurn(turns, over.promise, signal);
+      await acquireSlot(slots, over.promise, signal);
       await using session = await openDuckDb(limits);
       using held = new DisposableStack();
       held.defer(interruptOn(signal, session.connection));
@@ -87,7 +87,7 @@ export const openDuckDbEngine = ({
         signal.throwIfAborted();
         yield await copyOut(connection, prepared.sql, target, parameters);
       });
-      for await (const answer of copying) return answer;
+      for await (const copied of copying) return copied;
       throw new Error('COPY returned no result');
     },
 
@@ -180,11 +180,11 @@ const toQueryError = (error: unknown): unknown => {
 };
 
 /** Waits for a concurrency slot, and holds it until `over` resolves. */
-const takeTurn = (turns: BulkheadPolicy, over: Promise<void>, signal: AbortSignal): Promise<void> =>
+const acquireSlot = (slots: BulkheadPolicy, over: Promise<void>, signal: AbortSignal): Promise<void> =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
-    void turns.execute(() => {
+    void slots.execute(() => {
       resolve();
       return over;
     });

@@ -29,7 +29,7 @@ export type TrinoOptions = {
 };
 
 // https://trino.io/docs/current/develop/client-protocol.html
-const answerSchema = z.object({
+const responseSchema = z.object({
   id: z.string(),
   nextUri: z.string().optional(),
   columns: z.array(z.object({ name: z.string(), type: z.string() })).optional(),
@@ -38,7 +38,7 @@ const answerSchema = z.object({
     .object({ message: z.string(), errorName: z.string(), errorType: z.string().optional() })
     .optional(),
 });
-type Answer = z.output<typeof answerSchema>;
+type Answer = z.output<typeof responseSchema>;
 
 /**
  * A Trino cluster over its REST protocol: one statement is posted, then each page names the next one until there is
@@ -65,16 +65,16 @@ export const openTrinoEngine = (options: TrinoOptions): LakeEngine => {
     const { signal, clear } = querySignal(queryOptions, closing.signal);
     let next: URL | undefined;
     try {
-      let answer = await call('POST', new URL('/v1/statement', base), signal, text);
+      let page = await call('POST', new URL('/v1/statement', base), signal, text);
       let columns: Answer['columns'];
       let types: readonly TrinoType[] = [];
-      while (answer) {
-        next = nextOf(answer, base);
-        if (answer.error) throw failure(answer.id, answer.error);
-        const { data = [] } = answer;
+      while (page) {
+        next = nextOf(page, base);
+        if (page.error) throw failure(page.id, page.error);
+        const { data = [] } = page;
         const isFirst = columns === undefined;
         if (isFirst) {
-          columns = answer.columns;
+          columns = page.columns;
           types = (columns ?? []).map(({ type }) => parseTrinoType(type));
         }
         if (columns && (isFirst || data.length > 0)) {
@@ -82,7 +82,7 @@ export const openTrinoEngine = (options: TrinoOptions): LakeEngine => {
           yield { columns, rows };
         }
         if (!next) return;
-        answer = await call('GET', next, signal);
+        page = await call('GET', next, signal);
       }
     } catch (error) {
       signal.throwIfAborted();
@@ -201,7 +201,7 @@ const callTrino = async (
       });
     }
     if (method === 'DELETE') return undefined;
-    if (status === 200) return readAnswer(text, url);
+    if (status === 200) return parseResponse(text, url);
     if (![429, 502, 503, 504].includes(status) || attempt >= 100) {
       throw new QueryError(
         `Trino returned ${status} for ${method} ${url.origin}${url.pathname}: ${text.slice(0, 300)}`,
@@ -212,9 +212,9 @@ const callTrino = async (
   }
 };
 
-const readAnswer = (text: string, { origin }: URL): Answer => {
+const parseResponse = (text: string, { origin }: URL): Answer => {
   try {
-    return answerSchema.parse(parseExact(text));
+    return responseSchema.parse(parseExact(text));
   } catch {
     // Do not quote the response, which may contain row data.
     throw new QueryError(

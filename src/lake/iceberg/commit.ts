@@ -111,13 +111,13 @@ const writeNext = async (
   next: TableMetadata,
 ): Promise<string> => {
   const now = deps.clock();
-  const least = Math.max(1, Number(next.properties['write.metadata.previous-versions-max'] ?? 20));
+  const minKept = Math.max(1, Number(next.properties['write.metadata.previous-versions-max'] ?? 20));
   const log = [
     ...metadata['metadata-log'],
     { 'metadata-file': entry.metadataLocation, 'timestamp-ms': metadata['last-updated-ms'] },
   ];
   const version = Number(/\/v?(\d+)[^/]*$/.exec(entry.metadataLocation)?.[1] ?? 0) + 1;
-  const unread = countUnread(log, least, now);
+  const unread = countUnread(log, minKept, now);
   // If this commit is rolled back, the only effect is that the metadata log still names the retired files.
   for (const old of log.slice(0, unread))
     await retireMetadata(deps, old['metadata-file'], metadata).catch(() => {});

@@ -53,8 +53,8 @@ const ours = async (name: string): Promise<Row[]> =>
     })),
   );
 const theirs = async (name: string, filter?: string): Promise<{ rows: Row[]; files: number }> => {
-  const told = (await py('read', name, filter)) as { rows: Row[]; files: number };
-  return { ...told, rows: order(told.rows) };
+  const result = (await py('read', name, filter)) as { rows: Row[]; files: number };
+  return { ...result, rows: order(result.rows) };
 };
 
 describe('PyIceberg on the same catalog', () => {
@@ -71,17 +71,17 @@ describe('PyIceberg on the same catalog', () => {
       'amount > 30.25',
     ]) {
       const all = await ours(name);
-      const told = await theirs(name, filter);
+      const result = await theirs(name, filter);
       const expected = await desk.rows(
         name,
         {},
         `SELECT id FROM t WHERE ${filter.replace(/^at >= '(2026[^']*)'/, '"at" >= TIMESTAMPTZ \'$1\'')} ORDER BY id`,
       );
       expect(
-        told.rows.map((row) => row['id']),
+        result.rows.map((row) => row['id']),
         filter,
       ).toEqual(expected.map((row) => Number(row['id'])));
-      expect(told.rows.length).toBeLessThan(all.length);
+      expect(result.rows.length).toBeLessThan(all.length);
     }
     const own = await planFiles(desk.lake, await loadTable(desk.lake, name), {
       filter: [{ column: 'id', op: '=', value: 7 }],
@@ -133,10 +133,10 @@ describe('PyIceberg on the same catalog', () => {
     await py('rename', name, 'area,sigla');
     await desk.write(name, "(SELECT 5000::BIGINT AS id, 'NOVA' AS sigla, 9007199254740993 AS nota)");
     expect((await ours(name)).at(-1)).toMatchObject({ id: 5000, sigla: 'NOVA', nota: '9007199254740993' });
-    const told = (await theirs(name, 'id < 5000')).rows;
-    expect(told).toEqual((await ours(name)).filter((row) => Number(row['id']) < 5000));
+    const result = (await theirs(name, 'id < 5000')).rows;
+    expect(result).toEqual((await ours(name)).filter((row) => Number(row['id']) < 5000));
     await expireSnapshots(desk.lake, name, { olderThan: new Date(Date.now() + 60_000) });
-    expect((await theirs(name, 'id < 5000')).rows).toEqual(told);
+    expect((await theirs(name, 'id < 5000')).rows).toEqual(result);
     expect(((await py('history', name)) as string[]).length).toBe(1);
   });
 
@@ -151,9 +151,9 @@ describe('PyIceberg on the same catalog', () => {
     });
     await desk.write(name, "(SELECT 77::BIGINT AS id, 'NOVA' AS area, 5 AS nota)", { branch: 'scratch' });
     expect((await theirs(name)).rows).toEqual(main.rows);
-    const told = (await py('read_ref', name, 'scratch')) as Row[];
-    expect(told).toHaveLength(6);
-    expect(told.find((row) => row['id'] === 77)).toMatchObject({ area: 'NOVA', nota: 5 });
+    const result = (await py('read_ref', name, 'scratch')) as Row[];
+    expect(result).toHaveLength(6);
+    expect(result.find((row) => row['id'] === 77)).toMatchObject({ area: 'NOVA', nota: 5 });
     await py('append', name, JSON.stringify([{ id: 1000, area: 'CRD' }]));
     await desk.write(name, '(SELECT 78::BIGINT AS id, 6 AS nota)', { branch: 'scratch' });
     expect((await py('read_ref', name, 'scratch')) as Row[]).toHaveLength(7);

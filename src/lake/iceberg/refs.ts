@@ -76,10 +76,10 @@ export const buildOnBranch = async (
  */
 export const expiredRefs = (metadata: TableMetadata, now: Date): string[] =>
   Object.entries(metadata.refs).flatMap(([name, ref]) => {
-    const most = ref['max-ref-age-ms'];
-    if (name === mainBranch || most === undefined) return [];
+    const maxAgeMs = ref['max-ref-age-ms'];
+    if (name === mainBranch || maxAgeMs === undefined) return [];
     const at = metadata.snapshots.find((snapshot) => snapshot['snapshot-id'] === ref['snapshot-id']);
-    return at !== undefined && now.getTime() - at['timestamp-ms'] > most ? [name] : [];
+    return at !== undefined && now.getTime() - at['timestamp-ms'] > maxAgeMs ? [name] : [];
   });
 
 /**

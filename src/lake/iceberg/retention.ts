@@ -110,11 +110,11 @@ const readable = { ms: 300_000, files: 25 };
  * Returns how many of the oldest files in the metadata log are past their grace period. At least `minKept`
  * files are always kept.
  */
-export const countUnread = (log: TableMetadata['metadata-log'], least: number, now: Date): number => {
+export const countUnread = (log: TableMetadata['metadata-log'], minKept: number, now: Date): number => {
   const since = now.getTime() - readable.ms;
   // Each was current until the next one was written.
   const recent = log.findIndex((_, at) => (log[at + 1]?.['timestamp-ms'] ?? now.getTime()) > since);
-  return Math.max(0, Math.min(log.length - least, Math.max(recent, log.length - readable.files)));
+  return Math.max(0, Math.min(log.length - minKept, Math.max(recent, log.length - readable.files)));
 };
 
 /** The ids of the snapshots to retain. */
@@ -134,13 +134,13 @@ export const retainedSnapshots = (
       for (const snapshot of line.slice(0, 1)) kept.add(snapshot['snapshot-id']);
       continue;
     }
-    const least = Math.max(1, ref['min-snapshots-to-keep'] ?? (name === 'main' ? keepLast : 1));
+    const minKept = Math.max(1, ref['min-snapshots-to-keep'] ?? (name === 'main' ? keepLast : 1));
     const maxAge = ref['max-snapshot-age-ms'];
     const limit =
       maxAge === undefined ? olderThan.getTime() : Math.min(olderThan.getTime(), now.getTime() - maxAge);
     line.forEach((snapshot, at) => {
       const dated = (sinceReplaced && line[at - 1]) || snapshot;
-      if (at < least || dated['timestamp-ms'] >= limit) kept.add(snapshot['snapshot-id']);
+      if (at < minKept || dated['timestamp-ms'] >= limit) kept.add(snapshot['snapshot-id']);
     });
   }
   // Keep recent snapshots even if no ref reaches them (after a rollback), because a reader may still be using

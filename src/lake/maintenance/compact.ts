@@ -25,7 +25,7 @@ export type FencedDeps = RewriteDeps & { readonly pool: Pool; readonly fence: Fe
 
 export type Deleted = { readonly rows: number; readonly files: number; readonly committed: Committed | null };
 
-const tries = 3;
+const maxAttempts = 3;
 
 /**
  * Deletes the rows that match the predicate by rewriting the files that contain them. Files appended
@@ -270,11 +270,11 @@ const withRows = async <T>(
 
 /** Runs `work`, retrying on `TableConflictError`, for at most three attempts in total. */
 export const retryConflicts = async <T>(work: () => Promise<T>): Promise<T> => {
-  for (let turn = 1; ; turn++) {
+  for (let attempt = 1; ; attempt++) {
     try {
       return await work();
     } catch (error) {
-      if (!(error instanceof TableConflictError) || turn === tries) throw error;
+      if (!(error instanceof TableConflictError) || attempt === maxAttempts) throw error;
     }
   }
 };

@@ -20,7 +20,7 @@ const maxSnapshotAgeMs = 5 * 24 * hour;
 const metadataGuardMs = 6 * hour;
 
 /** Minimum number of small files in a partition to trigger compaction. */
-const worthJoining = 8;
+const minFilesToCompact = 8;
 
 /**
  * A large file is rewritten only if more than this fraction of its rows is deleted. Otherwise every night
@@ -64,7 +64,7 @@ export const maintainTable = async (
   const { properties } = metadata;
   let joinedFiles = 0;
   if (scope === 'files' && properties[autoCompactionProperty] === 'true') {
-    const worth = (files: readonly unknown[]): boolean => files.length >= worthJoining;
+    const worth = (files: readonly unknown[]): boolean => files.length >= minFilesToCompact;
     joinedFiles = (await compactTable(await rewriteDeps(), name, { worth, maxDeletedShare, signal }))
       .filesBefore;
   }

@@ -122,17 +122,17 @@ const addColumn = (stats: FileStats, { id, type, repeated }: FoundField, chunks:
   if (!Number.isNaN(nulls)) stats.nullCounts.set(id, nulls);
   if (repeated) return;
   const filled = chunks.filter((chunk) => chunk.field_12?.field_3 !== chunk.field_5);
-  const [least] = inOrder(
+  const [min] = inOrder(
     type,
     filled.map(({ field_12: found }) => found?.field_6),
   );
-  const most = inOrder(
+  const max = inOrder(
     type,
     filled.map(({ field_12: found }) => found?.field_5),
   ).at(-1);
-  if (least === undefined || most === undefined) return;
-  stats.lowerBounds.set(id, lowerBound(type, least));
-  const raised = upperBound(type, most);
+  if (min === undefined || max === undefined) return;
+  stats.lowerBounds.set(id, lowerBound(type, min));
+  const raised = upperBound(type, max);
   if (raised) stats.upperBounds.set(id, raised);
 };
 

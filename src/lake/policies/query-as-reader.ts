@@ -46,25 +46,25 @@ export const queryAsReader = async (
   const granted = await grantedTables(db, principal, clock());
   const record = recordPersonalRead({ db, clock }, { by: principal.subject, requestId, sql });
   const guard = guardTables(policies, { ...principal, granted }, record);
-  const answer: Omit<ReaderQueryResult, 'elapsedMs'> = { columns: [], rows: [], truncated: false };
+  const result: Omit<ReaderQueryResult, 'elapsedMs'> = { columns: [], rows: [], truncated: false };
   let bytes = 0;
   try {
     for await (const batch of engine.query(sql, { guard, maxRows, signal, timeoutMs: seconds * 1_000 })) {
-      Object.assign(answer, { columns: batch.columns, truncated: batch.truncated });
+      Object.assign(result, { columns: batch.columns, truncated: batch.truncated });
       for (const row of batch.rows) {
         bytes += JSON.stringify(row).length;
         if (bytes > maxBytes) break;
-        answer.rows.push(row);
+        result.rows.push(row);
       }
       if (bytes > maxBytes) {
-        Object.assign(answer, { truncated: true });
+        Object.assign(result, { truncated: true });
         break;
       }
     }
   } catch (error) {
     throw problemOf(error);
   }
-  return { ...answer, elapsedMs: Math.round(performance.now() - begun) };
+  return { ...result, elapsedMs: Math.round(performance.now() - begun) };
 };
 
 /**

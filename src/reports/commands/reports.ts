@@ -91,7 +91,7 @@ const show = (view: ReportView): string => {
   return lines.join('\n');
 };
 
-const answer = (context: CliContext, json: boolean | undefined, view: ReportView): Promise<void> =>
+const printReport = (context: CliContext, json: boolean | undefined, view: ReportView): Promise<void> =>
   writeOutput(context, json, view, show(view));
 
 /** `lastro report kinds` */
@@ -127,13 +127,13 @@ export const newCommand = async (context: CliContext, kind: string, options: New
     const placed = await submitReport(deps, caller, body, undefined);
     const id = placed.location.split('/').at(-1) ?? '';
     const view = JSON.parse(placed.body) as ReportView;
-    if (!options.wait) return answer(context, options.json, view);
+    if (!options.wait) return printReport(context, options.json, view);
     context.stderr.write(`${id}\n`);
-    const report = await makeHere(context, deps, id);
+    const report = await generateInProcess(context, deps, id);
     if (report.status === 'completed' && options.out !== undefined)
-      await takeFile(context, deps, id, { ...options, out: options.out });
+      await downloadFile(context, deps, id, { ...options, out: options.out });
     if (options.out !== '-')
-      await answer(context, options.json, reportView(await findReport(deps.db, null, id), deps.clock()));
+      await printReport(context, options.json, reportView(await findReport(deps.db, null, id), deps.clock()));
     if (report.status !== 'completed') process.exitCode = 1;
   });
 };
@@ -142,7 +142,7 @@ export const newCommand = async (context: CliContext, kind: string, options: New
  * Produces the report in this process, unless a worker already has it, and shows progress either way.
  * Transient failures are retried here too, because there may be no worker.
  */
-const makeHere = async (context: CliContext, deps: CommandDeps, id: string): Promise<Report> => {
+const generateInProcess = async (context: CliContext, deps: CommandDeps, id: string): Promise<Report> => {
   const { signal, stderr } = context;
   const make = async (): Promise<void> => {
     while (!signal.aborted) {
@@ -192,7 +192,7 @@ export const statusCommand = (
     const report = follow
       ? await followReport(deps, id, { stderr: context.stderr, signal: context.signal })
       : await findReport(deps.db, null, id);
-    await answer(context, json, reportView(report, deps.clock()));
+    await printReport(context, json, reportView(report, deps.clock()));
     if (report.status === 'failed') process.exitCode = 1;
   });
 
@@ -203,7 +203,7 @@ export const cancelCommand = (
   { purpose, json }: { purpose: string; json?: boolean },
 ): Promise<void> =>
   withDeps(context, { addsJobs: true }, async (deps) =>
-    answer(context, json, await cancelReport(deps, operatorOf(purpose), id)),
+    printReport(context, json, await cancelReport(deps, operatorOf(purpose), id)),
   );
 
 export type DownloadOptions = { purpose: string; out: string; force?: boolean; json?: boolean };
@@ -216,12 +216,12 @@ export const downloadCommand = async (
 ): Promise<void> => {
   checkOutput(options);
   await withDeps(context, { addsJobs: false }, async (deps) => {
-    const saved = await takeFile(context, deps, id, options);
+    const saved = await downloadFile(context, deps, id, options);
     if (options.json && saved) await writeOutput(context, true, { reportId: id, ...saved }, '');
   });
 };
 
-const takeFile = async (
+const downloadFile = async (
   context: CliContext,
   deps: CommandDeps,
   id: string,

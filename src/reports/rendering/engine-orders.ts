@@ -65,7 +65,7 @@ export const stageEngineOrders = async (
   const from = `${engineTable} FOR VERSION AS OF ${BigInt(snapshotId)} WHERE ${text}`;
   const options = { parameters, signal, scratch };
   const count = (): Promise<number> => countRows(engine, `SELECT count(*) AS n FROM ${from}`, options);
-  const expectedRows = await whenKnown(count, snapshotId, signal);
+  const expectedRows = await retryUntilSnapshotKnown(count, snapshotId, signal);
   if (expectedRows === 0) return { relation: null, files: [], snapshotId };
   const chosen = schema.fields.filter((field) => fields.includes(field.name) || isSmall(field));
   const file = join(session.folder, 'engine-orders.parquet');
@@ -105,11 +105,15 @@ const countRows = async (
  * Retries the query until the engine knows the snapshot. Both engines include an unknown snapshot's id in
  * their error message.
  */
-const whenKnown = async <T>(ask: () => Promise<T>, snapshotId: string, signal: AbortSignal): Promise<T> => {
+const retryUntilSnapshotKnown = async <T>(
+  query: () => Promise<T>,
+  snapshotId: string,
+  signal: AbortSignal,
+): Promise<T> => {
   const until = performance.now() + timeoutMs;
   for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
     try {
-      return await ask();
+      return await query();
     } catch (error) {
       const isUnknown = error instanceof QueryError && error.message.includes(snapshotId);
       if (!isUnknown || performance.now() > until) throw error;

@@ -104,7 +104,7 @@ export const runReport = async (
   try {
     await withAcquiredLease({ pool, fence: fenceOf(report), ttlMs: leaseMs, signal: ending }, (held) =>
       trackRun({ pool, clock, ...held }, runOf(report), (run) => makeReport(deps, report, run)).catch(
-        (error: unknown) => settle(deps, report, error, signal),
+        (error: unknown) => handleFailure(deps, report, error, signal),
       ),
     );
   } finally {
@@ -125,7 +125,7 @@ const runOf = ({ id, request, origin, subject, retriedBy }: Report): TrackRun =>
 });
 
 const makeReport = async (deps: RunDeps, report: Report, run: LeasedRun): Promise<void> => {
-  if (report.attempts > 1) await checkTries(deps, report, run);
+  if (report.attempts > 1) await checkAttempts(deps, report, run);
   await checkRights(deps, report);
   await deps.reached?.('report-allowed');
   const folder = await mkdtemp(join(await deps.workFolder(), `${report.id}-`));
@@ -166,7 +166,7 @@ const makeReport = async (deps: RunDeps, report: Report, run: LeasedRun): Promis
  * @throws FinalFailure after too many attempts; RunCancelledError if the previous attempt was cancelled but
  * ended before noticing
  */
-const checkTries = async ({ db }: RunDeps, report: Report, run: LeasedRun): Promise<void> => {
+const checkAttempts = async ({ db }: RunDeps, report: Report, run: LeasedRun): Promise<void> => {
   run.note(`attempt ${report.attempts} of ${maxAttempts}`);
   const { rows } = await db.query<{ run_id: string; cancelled_by: string | null }>(
     'SELECT run_id, cancelled_by FROM runs WHERE kind = $1 AND subject = $2 AND run_id <> $3 ORDER BY seq DESC LIMIT 1',
@@ -256,7 +256,7 @@ const commit = async (deps: RunDeps, report: Report, file: ReportFile, run: Leas
  * Handles a failed execution: ends the report if a retry cannot help, otherwise requeues it with backoff. It
  * must run while the lease is held, or another process could treat the report as abandoned.
  */
-const settle = async (
+const handleFailure = async (
   deps: RunDeps,
   report: Report,
   error: unknown,

@@ -51,16 +51,16 @@ export const submitReport = async (
   const { principal } = caller;
   const now = deps.clock();
   const key = keyOfBody(principal, idempotencyKey, 'report', body);
-  const answered = key && (await previousResponse(deps.db, key, now));
-  if (answered) return { ...answered, replayed: true };
+  const previous = key && (await previousResponse(deps.db, key, now));
+  if (previous) return { ...previous, replayed: true };
   const accepted = parseReportBody(deps, body);
   const viewer = rightsFor(principal, accepted.request, accepted.unmasked);
   const print = fingerprint(principal, accepted.request, viewer);
   const report = { id: newId('rpt', now), caller, now, ...accepted, viewer, print };
-  const answer = await transaction(deps.db, (tx) =>
+  const response = await transaction(deps.db, (tx) =>
     respondOnce(tx, key, now, () => storeReport(deps, tx, report)),
   );
-  return { ...answer, replayed: false };
+  return { ...response, replayed: false };
 };
 
 /**

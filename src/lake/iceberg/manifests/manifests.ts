@@ -282,17 +282,17 @@ export const summarizePartitions = (
   columns.map((column, at) => {
     const values = files.map((file) => file.partition[at] ?? null);
     const isNan = (value: PartitionValue): boolean => typeof value === 'number' && Number.isNaN(value);
-    let [least, most]: [Value | null, Value | null] = [null, null];
+    let [min, max]: [Value | null, Value | null] = [null, null];
     for (const value of values) {
       if (value === null || isNan(value)) continue;
-      if (least === null || compareValues(value, least) < 0) least = value;
-      if (most === null || compareValues(value, most) > 0) most = value;
+      if (min === null || compareValues(value, min) < 0) min = value;
+      if (max === null || compareValues(value, max) > 0) max = value;
     }
     const isFloat = column.type === 'float' || column.type === 'double';
     return {
       containsNull: values.includes(null),
       ...(isFloat ? { containsNan: values.some(isNan) } : {}),
-      ...(least === null ? {} : { lower: encodeValue(column.type, least) }),
-      ...(most === null ? {} : { upper: encodeValue(column.type, most) }),
+      ...(min === null ? {} : { lower: encodeValue(column.type, min) }),
+      ...(max === null ? {} : { upper: encodeValue(column.type, max) }),
     };
   });

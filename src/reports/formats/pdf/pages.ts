@@ -239,7 +239,7 @@ const nextPage = (state: State): void => {
 };
 
 const linesOf = (cells: readonly (readonly Line[])[]): number =>
-  cells.reduce((most, lines) => Math.max(most, lines.length), 1);
+  cells.reduce((max, lines) => Math.max(max, lines.length), 1);
 
 /** Draws a row, keeping it on one page unless it is taller than a page. */
 const drawRow = (state: State, texts: readonly (string | null)[]): void => {
