@@ -91,7 +91,7 @@ export const listReports = async (
   const { rows } = await db.query<Report>(
     `SELECT ${reportColumns} FROM relatorios
      WHERE ($1::text IS NULL OR cliente_id = $1 AND solicitante = $2) AND ($3::text IS NULL OR relatorio_id < $3)
-       -- A file is not there any more from its instant on, also while no run has noted it yet.
+       -- A report counts as expired from its expiry time on, even before housekeeping updates its row.
        AND ($4::text IS NULL OR $4 = CASE WHEN status_relatorio = 'concluido' AND expira_em <= $7 THEN 'expired'
          ELSE ${statusSql} END)
        AND ($5::text IS NULL OR pedido->>'kind' = $5)

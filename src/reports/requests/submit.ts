@@ -150,7 +150,7 @@ const reuse = async ({ limits }: SubmitDeps, tx: Tx, report: NewReport): Promise
      WHERE impressao_digital = $8 AND status_relatorio = 'concluido' AND aproveitado_de IS NULL
        AND terminado_em > $11 AND expira_em > $12
      ORDER BY terminado_em DESC LIMIT 1
-     -- Against housekeeping, which expires rows and then removes the files that none has.
+     -- Lock the row, so that housekeeping cannot expire it and delete its file meanwhile.
      FOR SHARE
      RETURNING ${reportColumns}`,
     [
