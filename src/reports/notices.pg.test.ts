@@ -6,8 +6,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startSandbox } from '../../sandbox/sandbox.ts';
 import { type Desk, eventually, openDesk } from '../../test/services/desk.ts';
 import { eventsOf, smallReports } from '../../test/services/reports.ts';
+import { ReportTooLargeError } from '../platform/files/writers/too-large.ts';
 import { deliverMail, openMailer } from '../platform/messaging/mail.ts';
-import { ReportTooLargeError } from './errors.ts';
 import type { ReportView } from './view.ts';
 
 let desk: Desk;

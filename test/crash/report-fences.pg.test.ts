@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { ReportTooLargeError } from '../../src/platform/files/writers/too-large.ts';
 import { renewLease } from '../../src/platform/ledger/leases.ts';
-import { ReportTooLargeError } from '../../src/reports/errors.ts';
 import { type RunDeps, runReport } from '../../src/reports/rendering/run.ts';
 import { fenceOf } from '../../src/reports/requests/queue.ts';
 import { notifyingAll, openReportFixture, type ReportFixture } from './report-fixture.ts';

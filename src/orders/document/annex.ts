@@ -1,9 +1,9 @@
 import { decodeJwt } from 'jose';
+import { colours, type Sheet } from '../../platform/files/writers/pdf-sheet.ts';
 import type { Certificate } from '../../quorum/quorum.ts';
 import { systemNames } from '../presentation/wording.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
 import type { Attachment } from './attachments.ts';
-import { colours, type Sheet } from './sheet.ts';
 
 const small = { font: 'small', size: 7.5 } as const;
 

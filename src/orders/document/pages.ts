@@ -1,13 +1,19 @@
 import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
 import type { ReferenceData } from '../../partners/partners.ts';
+import {
+  type Cell,
+  colours,
+  margins,
+  openSheet,
+  type Sheet,
+} from '../../platform/files/writers/pdf-sheet.ts';
 import { signaturePlaceholder } from '../../platform/security/document-signing.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
 import { writeAnnex } from './annex.ts';
 import type { Attachment } from './attachments.ts';
-import { type Cell, colours, margins, openSheet, type Sheet } from './sheet.ts';
 
 export type DecisionDocument = {
   readonly order: OrderView;

@@ -1,7 +1,7 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
+import { ReportTooLargeError } from '../../platform/files/writers/too-large.ts';
 import { jsonPointer } from '../../shared/json-pointer.ts';
-import { ReportTooLargeError } from '../errors.ts';
 
 /** A flattened JSON member: its column name, its PDF heading and its JSON pointer. */
 export type FlatColumn = { readonly name: string; readonly title: string; readonly pointer: string };

@@ -3,6 +3,7 @@ import type { DuckDBConnection } from '@duckdb/node-api';
 import { predicateSql } from '../../lake/lake.ts';
 import { maskListSql, maskSql, suspectSql } from '../../platform/duckdb/mask-sql.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import type { OutputColumn } from '../../platform/files/writers/report-file.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
 import type { Each, KindColumn, ReportKind } from '../kinds/kind.ts';
 import { derivedFields } from '../kinds/outcome.ts';
@@ -13,11 +14,7 @@ import { type FlatColumn, flatColumns, flatSql } from './flatten.ts';
 import { orderSchema } from './source.ts';
 
 /** A column of the file. `flat` is a member of a JSON column as text. */
-export type OutputColumn = {
-  readonly name: string;
-  readonly title: string;
-  readonly type: KindColumn['type'] | 'flat';
-};
+export type { OutputColumn };
 
 type RowsInput = {
   readonly kind: ReportKind;

@@ -7,11 +7,11 @@ import { openReportLake, type ReportLake } from '../../../test/services/report-l
 import { expectedRows, type SourceRow } from '../../../test/services/report-oracle.ts';
 import { reportPdfSuite } from '../../../test/services/report-pdf-suite.ts';
 import { everyType, reportSuite } from '../../../test/services/report-suite.ts';
+import { writeCsv, writeJson, writeNdjson } from '../../platform/files/writers/copy-formats.ts';
+import type { OutputFile } from '../../platform/files/writers/report-file.ts';
+import { writeXlsx, xlsxRowLimit } from '../../platform/files/writers/xlsx.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
-import { writeCsv, writeJson, writeNdjson } from '../formats/copy-formats.ts';
 import { type ReportHead, writePdf } from '../formats/pdf/pdf.ts';
-import type { OutputFile } from '../formats/report-file.ts';
-import { writeXlsx, xlsxRowLimit } from '../formats/xlsx.ts';
 import { produceReport } from '../reports.ts';
 
 let fixture: ReportLake;

@@ -6,6 +6,9 @@ import { confineToFiles } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { allRows, openDuckDb, quoteName } from '../../platform/duckdb/session.ts';
+import { writeCsv, writeJson, writeNdjson, writeParquet } from '../../platform/files/writers/copy-formats.ts';
+import type { OutputFile } from '../../platform/files/writers/report-file.ts';
+import { writeXlsx } from '../../platform/files/writers/xlsx.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
@@ -18,10 +21,7 @@ import type {
   ReportFormat,
 } from '../contract.ts';
 import { ReportDeniedError } from '../errors.ts';
-import { writeCsv, writeJson, writeNdjson, writeParquet } from '../formats/copy-formats.ts';
 import { pdfRowLimit, type ReportHead, statusWords, writePdf } from '../formats/pdf/pdf.ts';
-import type { OutputFile } from '../formats/report-file.ts';
-import { writeXlsx } from '../formats/xlsx.ts';
 import { requester } from '../kinds/columns.ts';
 import type { ReportKind } from '../kinds/kind.ts';
 import { findKind } from '../kinds/kinds.ts';

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ReportTooLargeError } from '../../platform/files/writers/too-large.ts';
 import { readWithdrawals } from '../../platform/http/withdrawals.ts';
 import { type LeasedRun, RunCancelledError, type TrackRun, trackRun } from '../../platform/jobs/runs.ts';
 import { FenceLostError, withAcquiredLease } from '../../platform/ledger/leases.ts';
@@ -12,7 +13,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { maskText } from '../../shared/mask.ts';
 import type { ProducedReport, ReportMaker } from '../contract.ts';
-import { ReportDeniedError, ReportTooLargeError } from '../errors.ts';
+import { ReportDeniedError } from '../errors.ts';
 import {
   fileKey,
   type Report,

@@ -1,11 +1,11 @@
 import { open } from 'node:fs/promises';
 import { allRows, quoteName } from '../../../platform/duckdb/session.ts';
+import { type OutputFile, rowTexts } from '../../../platform/files/writers/report-file.ts';
+import { ReportTooLargeError } from '../../../platform/files/writers/too-large.ts';
 import { timeInBrazil } from '../../../shared/brazil-time.ts';
 import type { Coverage, DocumentNumber, Letterhead } from '../../contract.ts';
-import { ReportTooLargeError } from '../../errors.ts';
 import { area, requester } from '../../kinds/columns.ts';
 import type { OutputColumn } from '../../rendering/query.ts';
-import { type OutputFile, rowTexts } from '../report-file.ts';
 import type { PdfHead } from './pages.ts';
 
 /**

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openDuckDb } from '../../platform/duckdb/session.ts';
+import { openDuckDb } from '../../duckdb/session.ts';
 import { fixedOffsetSince, writeCsv } from './copy-formats.ts';
 
 const day = 86_400_000;

@@ -1,5 +1,17 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
-import type { OutputColumn } from '../rendering/query.ts';
+
+export type OutputColumn = {
+  readonly name: string;
+  readonly title: string;
+  readonly type: 'text' | 'integer' | 'timestamp' | 'json' | 'list' | 'flat';
+};
+
+/** Options of the CSV and JSON writers. */
+export type TextOptions = {
+  readonly separator?: string | undefined;
+  readonly bom?: boolean | undefined;
+  readonly timeZone?: string | undefined;
+};
 
 /** The input of a format writer: the rows to write and the target path. */
 export type OutputFile = {

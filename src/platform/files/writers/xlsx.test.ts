@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { openDuckDb } from '../../platform/duckdb/session.ts';
+import { openDuckDb } from '../../duckdb/session.ts';
 import { writeXlsx } from './xlsx.ts';
 
 // Two statements at once on one DuckDB connection can crash the process.

@@ -1,15 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import type { DuckDBConnection } from '@duckdb/node-api';
-import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import type { ReportOptions } from '../contract.ts';
-import type { OutputColumn } from '../rendering/query.ts';
-import type { OutputFile } from './report-file.ts';
+import { quoteName, quoteText } from '../../duckdb/session.ts';
+import type { OutputColumn, OutputFile, TextOptions } from './report-file.ts';
 
 /**
  * Writes RFC 4180 CSV with DuckDB: CRLF, doubled quotes and a header. Null is an empty field, and an empty
  * string is `""`. The header is passed as a prefix, the only way to put a byte order mark before it.
  */
-export const writeCsv = async (file: OutputFile, options: ReportOptions): Promise<number> => {
+export const writeCsv = async (file: OutputFile, options: TextOptions): Promise<number> => {
   const separator = options.separator ?? ',';
   const names = file.columns.map(({ name }) => csvField(name, separator)).join(separator);
   const head = `${options.bom ? '\ufeff' : ''}${names}\r\n`;
@@ -42,7 +40,7 @@ const csvField = (text: string, separator: string): string => {
  * (OWASP, CSV injection). Numbers, dates and JSON cannot start a formula, and a flattened value that is a
  * plain negative number is left alone.
  */
-const csvValue = ({ name, type }: OutputColumn, options: ReportOptions): string => {
+const csvValue = ({ name, type }: OutputColumn, options: TextOptions): string => {
   const value = quoteName(name);
   switch (type) {
     case 'text':
@@ -81,7 +79,7 @@ export const fixedOffsetSince = '2019-02-17T02:00:00Z';
  * A time zone lookup takes four times as long as the formatting, so it is done only before
  * `fixedOffsetSince`. Concatenating date and time is twice as fast as editing the timestamp's text.
  */
-const isoInstant = (value: string, { timeZone }: ReportOptions, quote = ''): string => {
+const isoInstant = (value: string, { timeZone }: TextOptions, quote = ''): string => {
   const utc = `make_timestamp(epoch_us(${value}))`;
   const behind = (hours: number): string => `(${utc} - INTERVAL ${hours} HOUR)`;
   const text = (at: string, offset: string): string =>
@@ -92,11 +90,11 @@ const isoInstant = (value: string, { timeZone }: ReportOptions, quote = ''): str
 };
 
 /** Writes NDJSON: one object per line. */
-export const writeNdjson = (file: OutputFile, options: ReportOptions = {}): Promise<number> =>
+export const writeNdjson = (file: OutputFile, options: TextOptions = {}): Promise<number> =>
   writeObjects(file, options, { head: '', between: '\n', tail: '\n' });
 
 /** Writes a JSON array of objects. */
-export const writeJson = (file: OutputFile, options: ReportOptions = {}): Promise<number> =>
+export const writeJson = (file: OutputFile, options: TextOptions = {}): Promise<number> =>
   writeObjects(file, options, { head: '[\n', between: ',\n', tail: '\n]\n' });
 
 type Frame = { readonly head: string; readonly between: string; readonly tail: string };
@@ -105,7 +103,7 @@ type Frame = { readonly head: string; readonly between: string; readonly tail: s
  * Writes JSON objects by string concatenation, so that JSON columns are copied verbatim. DuckDB's JSON writer
  * would parse them and turn their numbers into doubles.
  */
-const writeObjects = async (file: OutputFile, options: ReportOptions, frame: Frame): Promise<number> => {
+const writeObjects = async (file: OutputFile, options: TextOptions, frame: Frame): Promise<number> => {
   if (file.expectedRows === 0) {
     await writeFile(file.path, frame.head === '' ? '' : '[]\n');
     return 0;
@@ -124,7 +122,7 @@ const writeObjects = async (file: OutputFile, options: ReportOptions, frame: Fra
   });
 };
 
-const jsonValue = (value: string, type: OutputColumn['type'], options: ReportOptions): string => {
+const jsonValue = (value: string, type: OutputColumn['type'], options: TextOptions): string => {
   const some = (text: string): string => `coalesce(${text}, 'null')`;
   switch (type) {
     case 'timestamp':

@@ -2,10 +2,9 @@ import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import yazl from 'yazl';
-import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import { ReportTooLargeError } from '../errors.ts';
-import type { OutputColumn } from '../rendering/query.ts';
-import { type OutputFile, rowTexts } from './report-file.ts';
+import { allRows, quoteName, quoteText } from '../../duckdb/session.ts';
+import { type OutputColumn, type OutputFile, rowTexts } from './report-file.ts';
+import { ReportTooLargeError } from './too-large.ts';
 
 /** Maximum rows of a worksheet, excluding the header (Excel's specifications and limits). */
 export const xlsxRowLimit = 1_048_575;
