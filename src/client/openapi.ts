@@ -721,7 +721,9 @@ export type AreaStandards = {
 
 export type Withdrawal = { reason: string };
 
-export type SignatureReport = { signatures: { document: string; signedAt: string; reference?: string }[] };
+export type SignatureReport = {
+  signatures: { document: string; signedAt: string; reference?: string; paper?: string }[];
+};
 
 export type OrderCounts = {
   waitingPartner: number;
@@ -2879,6 +2881,38 @@ export type Api = {
   'GET /v1/mandates/companies/{cnpj}': { query: { day?: string }; answer: CompanyMandate };
   'GET /v1/mandates/areas': { answer: { items: { version: number; record: MandateArea }[] } };
   'GET /v1/mandates/companies/{cnpj}/documents/{sha256}': { answer: Response };
+  'POST /v1/mandates/people/lookup': {
+    body: { cpf: string };
+    answer: { version: number; record: MandatePerson | null; documents: MandateDocument[] };
+  };
+  'GET /v1/mandates/people/documents/{sha256}': { answer: Response };
+  'GET /v1/mandates/catalog': {
+    answer: {
+      powers: {
+        version: number;
+        record: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean };
+        builtIn: { key: string; name: string; guarantee?: 'fianca' | 'aval'; hasAmount?: boolean } | null;
+      }[];
+      platforms: {
+        version: number;
+        record: { key: string; name: string; kind?: string; requiresAccess?: boolean };
+        builtIn: { key: string; name: string; kind?: string; requiresAccess?: boolean } | null;
+      }[];
+      signatureMethods: {
+        version: number;
+        record: { key: string; name: string };
+        builtIn: { key: string; name: string } | null;
+      }[];
+      canNotify: boolean;
+    };
+  };
+  'GET /v1/mandates/setup': {
+    answer: {
+      usesStored: boolean;
+      area: { stored: string | null; pending: string | null };
+      company: { stored: string | null; pending: string | null };
+    };
+  };
   'GET /v1/mandates/changes': {
     query: { status?: 'pending' | 'approved' | 'rejected'; cursor?: string };
     answer: {
@@ -2943,6 +2977,7 @@ export type Api = {
     body: Blob;
     answer: MandateDocument;
   };
+  'POST /v1/mandates/people/documents': { query: { name: string }; body: Blob; answer: MandateDocument };
   'POST /v1/mandates/sheets': {
     query: {
       name: string;

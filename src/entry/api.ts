@@ -8,7 +8,7 @@ import { mandateRoutes } from '../mandates/http.ts';
 import { migrationRoutes } from '../migrate/http.ts';
 import { modelRoutes } from '../models/http.ts';
 import { orderRoutes } from '../orders/http.ts';
-import { liveOrders, openOrdersOf, reviewRoutes } from '../orders/orders.ts';
+import { liveOrders, openOrdersOf, paperRoutes, reviewRoutes } from '../orders/orders.ts';
 import { liveRoutes } from '../platform/http/live.ts';
 import { objectRoutes } from '../platform/http/objects.ts';
 import { type PortalSettings, portalRoutes } from '../platform/http/portal.ts';
@@ -115,6 +115,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
       openOrders: openOrdersOf,
     })(app);
     await reviewRoutes({ ...parts.orders, decisions, store })(app);
+    await paperRoutes({ ...parts.orders, decisions, store })(app);
     if (parts.links) await objectRoutes({ store, keys: parts.links, isWithdrawn: parts.isWithdrawn })(app);
     await consorcioRoutes({ base: consorcio, clock: parts.clock })(app);
     await quorumRoutes({ jwks, decisions })(app);

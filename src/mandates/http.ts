@@ -15,6 +15,8 @@ import type { InForceDeps } from './changes/in-force.ts';
 import { addChangeRoutes } from './changes/routes.ts';
 import { cnpj, day } from './model/fields.ts';
 import { sections } from './model/schema.ts';
+import { addPersonRoutes } from './records/person-routes.ts';
+import { addReferenceRoutes } from './records/reference-routes.ts';
 import { addSheetRoute } from './sheet/routes.ts';
 import { ownsReferenceData, usesStoredRecords } from './source/sources.ts';
 import { revokeAnswer } from './store/answers.ts';
@@ -63,6 +65,8 @@ export const mandateRoutes =
   (app) => {
     addReading(app, deps);
     addDocuments(app, deps);
+    addPersonRoutes(app, deps);
+    addReferenceRoutes(app, deps);
     addChangeRoutes(app, {
       ...deps,
       checksKeys: ownsReferenceData(deps.config),

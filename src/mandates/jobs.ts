@@ -83,7 +83,8 @@ const removeObjects = async (db: Pool, store: Store, now: Date): Promise<number>
       const { rows } = await tx.query<{ sha256: string; isUsed: boolean }>(
         `DELETE FROM documentos_a_remover r WHERE hash_sha256 = ANY (ARRAY(
            SELECT hash_sha256 FROM documentos_a_remover WHERE desde < $1::timestamptz - interval '1 day' LIMIT 50 FOR UPDATE SKIP LOCKED))
-         RETURNING hash_sha256 AS sha256, EXISTS (SELECT FROM documentos_mandato d WHERE d.hash_sha256 = r.hash_sha256) AS "isUsed"`,
+         RETURNING hash_sha256 AS sha256, EXISTS (SELECT FROM documentos_mandato d WHERE d.hash_sha256 = r.hash_sha256)
+           OR EXISTS (SELECT FROM papeis_assinados p WHERE p.hash_sha256 = r.hash_sha256) AS "isUsed"`,
         [now],
       );
       for (const { sha256 } of rows.filter(({ isUsed }) => !isUsed)) {

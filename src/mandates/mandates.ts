@@ -1,7 +1,9 @@
 // Entry point of the mandates module: the exports that other modules may use.
 
+export { requireStaff } from './changes/access.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
 export { withPrecedence } from './model/precedence.ts';
+export { readAreaNames } from './records/reference-routes.ts';
 export { guardUnconfirmed } from './restore/guard.ts';
 export { replayMandates } from './restore/replay.ts';
 export { listUnconfirmed } from './restore/unconfirmed.ts';
@@ -9,13 +11,14 @@ export { isOnlyFromMandates } from './source/responses.ts';
 export { withMandates } from './source/sources.ts';
 export { approveCeiling, listOpenCeilings } from './store/answer-ceilings.ts';
 export { type EarlierAnswer, readEarlierAnswers, storeAnswers } from './store/answers.ts';
-export { listDocuments } from './store/documents.ts';
+export { downloadName, listDocuments, putContent } from './store/documents.ts';
 export { isOrBranchOfSql, withRepresented } from './store/history.ts';
 export { readRecords } from './store/records.ts';
 export { readStandingActs } from './store/standing-acts.ts';
 export { releaseUndoneDocuments } from './store/undone-documents.ts';
 export {
   acceptDocument,
+  checkDocument,
   documentResponse,
   fileName,
   sendDocument,

@@ -7,6 +7,7 @@ import { storableText } from '../platform/http/text-schema.ts';
 import type { Store } from '../platform/store/store.ts';
 import { codeOf } from '../shared/errors.ts';
 import {
+  type DocumentFacts,
   documentTypes,
   downloadName,
   inspectDocument,
@@ -48,6 +49,16 @@ export const withUploads = (app: App, register: (scope: App) => void): void =>
 
 export const bytesOf = (body: unknown): Buffer => (Buffer.isBuffer(body) ? body : Buffer.alloc(0));
 
+/** Inspects an uploaded file. @throws Problem `validation-failed` if it is neither a PDF nor an image */
+export const checkDocument = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } => {
+  const facts = inspectDocument(bytesOf(body), name);
+  if ('problem' in facts)
+    throw new Problem('validation-failed', 'The file is not a supported document.', {
+      violations: [{ pointer: '', message: facts.problem }],
+    });
+  return { ...facts, bytes: bytesOf(body) };
+};
+
 /** Stores an uploaded document. @throws Problem `validation-failed` if it is neither a PDF nor an image */
 export const acceptDocument = (
   deps: { db: Pool; store: Store },
@@ -55,12 +66,8 @@ export const acceptDocument = (
   name: string,
   body: unknown,
 ): Promise<StoredDocument> => {
-  const facts = inspectDocument(bytesOf(body), name);
-  if ('problem' in facts)
-    throw new Problem('validation-failed', 'The file is not a supported document.', {
-      violations: [{ pointer: '', message: facts.problem }],
-    });
-  return storeDocument(deps, upload, facts, bytesOf(body));
+  const { bytes, ...facts } = checkDocument(name, body);
+  return storeDocument(deps, upload, facts, bytes);
 };
 
 /** Sends a document as a download, so that nothing in it runs on the portal's origin. */

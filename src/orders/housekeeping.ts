@@ -79,7 +79,14 @@ export const removeExpired = async ({
       ? { orders: await removeBatches(db, expiredOrdersSql, now, await areasOnLegalHold(db)) }
       : {
           orders: 0,
-          evidence: await removeBatches(db, expiredEvidenceSql, now, await areasOnLegalHold(db)),
+          evidence:
+            (await removeBatches(db, expiredEvidenceSql('evidencias'), now, await areasOnLegalHold(db))) +
+            (await removeBatches(
+              db,
+              expiredEvidenceSql('papeis_assinados'),
+              now,
+              await areasOnLegalHold(db),
+            )),
         }),
     messages: await removeBatches(db, expiredMessagesSql, now),
     partnerChanges: await removeBatches(db, oldChangesSql, now),
@@ -141,10 +148,10 @@ const expiredOrdersSql = `
     SELECT envelope_id FROM envelopes WHERE excluir_em <= $1 AND area_id <> ALL ($2)
     ORDER BY excluir_em LIMIT ${batch} FOR UPDATE SKIP LOCKED))`;
 
-/** With `ORDER_RETENTION=evidence`: only the evidence is deleted, and never in the first year. */
-const expiredEvidenceSql = `
-  DELETE FROM evidencias WHERE ctid = ANY (ARRAY(
-    SELECT v.ctid FROM envelopes e JOIN evidencias v USING (envelope_id)
+/** With `ORDER_RETENTION=evidence`: only the evidence and signed papers are deleted, and never in the first year. */
+const expiredEvidenceSql = (table: 'evidencias' | 'papeis_assinados'): string => `
+  DELETE FROM ${table} WHERE ctid = ANY (ARRAY(
+    SELECT v.ctid FROM envelopes e JOIN ${table} v USING (envelope_id)
     WHERE e.excluir_em <= $1 AND e.area_id <> ALL ($2) AND e.decidido_em < $1::timestamptz
       - make_interval(days => greatest(365, (e.parametros->>'evidenceRetentionDays')::int))
     LIMIT ${batch}))`;

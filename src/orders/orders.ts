@@ -39,6 +39,7 @@ export { personIds } from './person-ids.ts';
 export { releaseLostUses } from './restore/limit-uses.ts';
 export { replayOrders } from './restore/replay.ts';
 export { reviewRoutes } from './review/routes.ts';
+export { paperRoutes } from './signing/papers.ts';
 export { countViews, findOrders } from './view/find-orders.ts';
 export { liveOrders } from './view/live.ts';
 

@@ -24,7 +24,8 @@
       order: envelope_id
       identity: documento nome
       erased: documento nome referencia motivo_recusa
-      plain: envelope_id pessoa_id
+      plain: envelope_id pessoa_id papel_sha256
+    papeis_assinados: { order: envelope_id, erased: nome enviado_por, plain: envelope_id hash_sha256 tipo_midia }
     outras_decisoes:
       order: envelope_id
       erased: documentos entrada saida

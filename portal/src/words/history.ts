@@ -68,6 +68,8 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
       return { at, text: 'O prazo para assinar terminou' };
     case 'signed':
       return { at, text: 'As assinaturas completam o quórum' };
+    case 'paper_attached':
+      return { at, text: `${who} anexou o papel assinado` };
     case 'reminded':
       return { at, text: `${who} pediu um aviso` };
     default:

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
+import { readAreaNames } from '../../mandates/mandates.ts';
 import type { AreaParameters, Partners, ReferenceData } from '../../partners/partners.ts';
 import { visibleAreas } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
@@ -9,7 +10,7 @@ import { readStandards } from './check-order.ts';
 
 export type Areas = z.output<typeof areasSchema>;
 
-/** Returns the areas that a caller may use, with their names where earlier orders have stored them. */
+/** Returns the areas that a caller may use, with their names where earlier orders or mandates have stored them. */
 export const findAreas = async (
   { db }: { db: Pool },
   { principal }: Pick<Caller, 'principal'>,
@@ -21,7 +22,13 @@ export const findAreas = async (
       : 'SELECT area_id AS "areaId", nome_area AS name FROM areas ORDER BY area_id',
     areas ? [areas] : [],
   );
-  return { items: rows, all: areas === null };
+  const stored = await readAreaNames(db);
+  const used = new Map(rows.map(({ areaId, name }) => [areaId, name]));
+  const ids = new Set([...used.keys(), ...(areas ? [] : stored.keys())]);
+  const items = [...ids]
+    .sort()
+    .map((areaId) => ({ areaId, name: used.get(areaId) ?? stored.get(areaId) ?? null }));
+  return { items, all: areas === null };
 };
 
 type Named = { key: string; name: string };

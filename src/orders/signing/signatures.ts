@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { sha256Parameter } from '../../mandates/mandates.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
@@ -32,6 +33,9 @@ export const signatureReportSchema = z.strictObject({
           .min(1)
           .optional()
           .describe("The signing platform's id for the signature."),
+        paper: sha256Parameter
+          .optional()
+          .describe('The `sha256` of an uploaded paper that shows the signature.'),
       }),
     )
     .min(1)
@@ -53,6 +57,25 @@ const checkInstants = ({ signatures }: Report, createdAt: Date, now: Date): void
   if (violations.length > 0) throw invalid(violations);
 };
 
+const checkPapers = async (tx: Tx, orderKey: string, { signatures }: Report): Promise<void> => {
+  if (signatures.every(({ paper }) => paper === undefined)) return;
+  const { rows } = await tx.query<{ sha256: string }>(
+    'SELECT hash_sha256 AS sha256 FROM papeis_assinados WHERE envelope_id = $1',
+    [orderKey],
+  );
+  const violations = signatures.flatMap(({ paper }, index) =>
+    paper === undefined || rows.some(({ sha256 }) => sha256 === paper)
+      ? []
+      : [
+          {
+            pointer: `/signatures/${index}/paper`,
+            message: 'expected a paper that was uploaded for this order',
+          },
+        ],
+  );
+  if (violations.length > 0) throw invalid(violations);
+};
+
 /** If the request dies before it has checked its signatures, a worker does so after this time. */
 const checkWithinMs = 10_000;
 
@@ -65,10 +88,10 @@ const insertSignatures = async (
 ): Promise<number> => {
   const { rows } = await tx.query<{ added: number; before: number }>(
     `WITH nova AS (
-       INSERT INTO assinaturas (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa, nome)
-       SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed',
+       INSERT INTO assinaturas (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa, papel_sha256, nome)
+       SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed', s.paper,
          (SELECT max(nome) FROM participantes q WHERE q.envelope_id = $1 AND q.pessoa_id = s.person)
-       FROM json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text)
+       FROM json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text)
        ON CONFLICT DO NOTHING RETURNING 1
      )
      SELECT (SELECT count(*)::int FROM nova) AS added,
@@ -113,6 +136,7 @@ export const reportSignatures = async (
     if (order?.state !== 'signed') assertAwaiting(order);
     const at = deps.clock();
     checkInstants(report, order.createdAt, at);
+    await checkPapers(tx, orderKey, report);
     const count = await insertSignatures(deps, tx, orderKey, report);
     // A repeated report finishes the check of one that was interrupted.
     if (count === 0) return order.markedAt !== null;

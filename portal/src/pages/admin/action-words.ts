@@ -22,6 +22,8 @@ const words: Record<string, string> = {
   'order.not_signed': 'Avisou que a ordem não foi assinada',
   'company.rules': 'Consultou as regras de uma empresa',
   'order.erase': 'Apagou ordem no fim do prazo de guarda',
+  'order.paper': 'Anexou o papel assinado',
+  'order.paper_download': 'Baixou o papel assinado',
   'mandate.apply': 'Gravou versão de cadastro',
   'mandate.propose': 'Propôs alteração de cadastro',
   'mandate.approve': 'Aprovou alteração de cadastro',
