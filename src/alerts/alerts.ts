@@ -9,7 +9,8 @@ import { watchBlocked } from './actions/blocked.ts';
 import type { DeliverDeps, SendDeps } from './deliver.ts';
 import { noRoutes, type Routes, readRoutes } from './routing/routes-file.ts';
 import { type RuleSet, readRules, readSettingFile } from './rules/rule-file.ts';
-import { evaluationIntervalMs, openWatch, type WatchDeps } from './watch.ts';
+import { openWatch, type WatchDeps } from './watch.ts';
+import { evaluationIntervalMs } from './watch-evaluator.ts';
 
 export { liveAlerts } from './live.ts';
 
@@ -94,12 +95,12 @@ export const openAlerts = async (deps: AlertsDeps) => {
     services,
     /** Starts periodic evaluation, which runs until `close`. */
     start: (): void => {
-      void watch.round();
-      timer = setInterval(() => void watch.round(), evaluationIntervalMs).unref();
+      void watch.tick();
+      timer = setInterval(() => void watch.tick(), evaluationIntervalMs).unref();
     },
     /** Triggers an extra evaluation now, for a change that should be reported without delay. */
     look: (): void => {
-      if (timer) void watch.look();
+      if (timer) void watch.refresh();
     },
     close: async (): Promise<void> => {
       clearInterval(timer);

@@ -98,7 +98,7 @@ const startProcess = (instance: string, url = database.url, changes: Partial<Wat
 const rounds = async (count: number, ...processes: Watch[]): Promise<void> => {
   for (let each = 0; each < count; each++) {
     now += 15_000;
-    for (const { round } of processes) await round();
+    for (const { tick } of processes) await tick();
   }
 };
 
@@ -216,12 +216,12 @@ it('stores a partner outage immediately, even while an evaluation waits for a de
   await asked.promise;
   now += 1;
   worker.breaker.set({ partner: 'people' }, 2);
-  const looked = worker.look();
+  const refreshed = worker.refresh();
   await expect
     .poll(async () => JSON.stringify((await database.pool.query('SELECT samples FROM metric_readings')).rows))
     .toContain('lastro_partner_breaker_state');
   answered.resolve();
-  await Promise.all([waiting, looked]);
+  await Promise.all([waiting, refreshed]);
   await worker.close();
   await worker.end();
 });
@@ -229,9 +229,9 @@ it('stores a partner outage immediately, even while an evaluation waits for a de
 it('releases the lease if it is closed during an evaluation', async () => {
   const worker = startProcess('worker');
   await rounds(1, worker);
-  const looked = worker.look();
+  const refreshed = worker.refresh();
   await worker.close();
-  await looked;
+  await refreshed;
   const { rows } = await database.pool.query("SELECT holder FROM leases WHERE name = 'alerts'");
   expect(rows).toEqual([{ holder: null }]);
   await worker.end();

@@ -2,7 +2,8 @@ import { readFile } from 'node:fs/promises';
 import type { Pool } from 'pg';
 import { readRoutes } from '../../src/alerts/routing/routes-file.ts';
 import { readRules } from '../../src/alerts/rules/rule-file.ts';
-import { evaluationIntervalMs, openWatch } from '../../src/alerts/watch.ts';
+import { openWatch } from '../../src/alerts/watch.ts';
+import { evaluationIntervalMs } from '../../src/alerts/watch-evaluator.ts';
 import { silentLog } from '../../src/platform/log.ts';
 import type { Metrics } from '../../src/platform/metrics.ts';
 
@@ -68,7 +69,7 @@ export const openAlertWatch = async ({
       for (const ms of [laterMs + 2 * evaluationIntervalMs, 2 * evaluationIntervalMs]) {
         now += ms;
         pass(ms);
-        await watch.round();
+        await watch.tick();
       }
       return notifications;
     },

@@ -25,7 +25,7 @@ it('json-output.json has a shape for every command that takes --json', async () 
   const untyped = Object.keys(commands).filter((name) => Object.keys(commands[name]).length === 0);
   expect(
     untyped.filter((name) => !(name in untypedJson)),
-    'print the result with writeAnswer',
+    'print the result with writeOutput',
   ).toEqual([]);
 });
 

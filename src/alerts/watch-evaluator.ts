@@ -1,0 +1,158 @@
+import type { Jobs } from '../platform/jobs/jobs.ts';
+import { assertFence } from '../platform/ledger/leases.ts';
+import type { Metrics } from '../platform/metrics.ts';
+import { type Tx, transaction } from '../platform/postgres/pool.ts';
+import { planActions } from './actions/run.ts';
+import type { Alert, Message } from './contract.ts';
+import { activeAlertsOf, evaluateCycle, type Outcome } from './cycle.ts';
+import { alertMessageQueue, type DeliverDeps, sendMessage } from './deliver.ts';
+import { operationsLookback } from './operations.ts';
+import { maxLookbacks } from './promql/query.ts';
+import type { Known } from './routing/plan.ts';
+import type { Routes } from './routing/routes-file.ts';
+import { openEvaluation } from './rules/evaluate.ts';
+import type { RuleSet } from './rules/rule-file.ts';
+import { openHistory, type Reading } from './samples/history.ts';
+import { readRegistry } from './samples/registry.ts';
+import {
+  downsampleReadings,
+  dropAlerts,
+  messagesForAlerts,
+  pruneAlerts,
+  readingsSince,
+  type StoredMessage,
+  saveAlerts,
+  saveMessages,
+  silencesAt,
+  unclosedAlerts,
+} from './store.ts';
+import { type Changes, type Isolated, type Leading, leading } from './watch-state.ts';
+
+export const evaluationIntervalMs = 15_000;
+
+/** A process that has stored no metrics for this long is considered stopped. */
+const silentMs = 20_000;
+
+const pruneIntervalMs = 600_000;
+
+export type EvaluatorDeps = DeliverDeps & {
+  readonly jobs: Pick<Jobs, 'enqueue'>;
+  readonly metrics: Metrics;
+  /** The `service` label on all of this process's metrics, such as `api` or `worker`. */
+  readonly service: string;
+  /** Unique name of this process. */
+  readonly instance: string;
+  readonly rules: RuleSet;
+  readonly routes: Routes;
+  /** The automatic actions that alerts may trigger. */
+  readonly allowed: ReadonlySet<string>;
+};
+
+const pending = (message: Message): StoredMessage => ({ ...message, state: 'pending', sentAt: null });
+
+/** Logs an alert that is firing or resolved, regardless of the routes. */
+const logAlert = ({ log }: EvaluatorDeps, { id, name, state, severity, labels, annotations }: Alert): void => {
+  if (state === 'pending') return;
+  const level = state === 'resolved' ? 'info' : severity === 'critical' ? 'error' : 'warn';
+  log[level]({ alertId: id, alert: name, state, labels }, annotations['summary'] ?? name);
+};
+
+const save = async ({ jobs }: EvaluatorDeps, tx: Tx, { alerts, dropped, messages }: Changes): Promise<void> => {
+  await dropAlerts(tx, dropped);
+  await saveAlerts(tx, alerts);
+  for (const messageId of await saveMessages(tx, messages))
+    await jobs.enqueue(tx, alertMessageQueue, { messageId }, { afterSeconds: 30 });
+};
+
+/** Stores what an isolated leader found and sent during the outage. */
+export const saveBacklog = async (deps: EvaluatorDeps, state: Isolated): Promise<Leading> => {
+  await transaction(deps.db, (tx) => save(deps, tx, state.backlog));
+  return leading(state.fence, state.known);
+};
+
+/** Plans the automatic actions of the stored alerts, and returns those alerts with their messages and the silences. */
+export const loadKnown = async (deps: EvaluatorDeps, now: Date): Promise<Known> => {
+  const alerts = await unclosedAlerts(deps.db);
+  await planActions(deps, alerts, now);
+  const ids = alerts.map(({ id }) => id);
+  return { alerts, messages: await messagesForAlerts(deps.db, ids), silences: await silencesAt(deps.db, now) };
+};
+
+/** Stores an evaluation, provided that the lease is still held. */
+export const saveOutcome = async (deps: EvaluatorDeps, { fence }: Leading, outcome: Outcome): Promise<Leading> => {
+  if (outcome.alerts.length + outcome.dropped.length + outcome.messages.length > 0)
+    await transaction(deps.db, async (tx) => {
+      await assertFence(tx, fence);
+      await save(deps, tx, { ...outcome, messages: outcome.messages.map(pending) });
+    });
+  return leading(fence, outcome.known);
+};
+
+/** Adds an evaluation to the backlog, and tries to send each message that has not been sent yet. */
+export const notifyDirectly = async (
+  deps: EvaluatorDeps,
+  { fence, backlog }: Isolated,
+  { alerts, dropped, messages, known }: Outcome,
+  now: Date,
+): Promise<Isolated> => {
+  const changed = new Set([...alerts.map(({ id }) => id), ...dropped]);
+  const all = [...backlog.alerts, ...known.alerts, ...alerts];
+  const send = async (message: StoredMessage): Promise<StoredMessage> => {
+    if (message.state === 'sent') return message;
+    try {
+      await sendMessage(deps, message, all);
+      return { ...message, state: 'sent', sentAt: now };
+    } catch (error) {
+      deps.log.error({ err: error, channel: message.channel }, 'alert notification failed; will retry');
+      return message;
+    }
+  };
+  return {
+    name: 'isolated',
+    fence,
+    known,
+    backlog: {
+      alerts: [...backlog.alerts.filter(({ id }) => !changed.has(id)), ...alerts],
+      dropped: [...backlog.dropped, ...dropped],
+      messages: await Promise.all([...backlog.messages, ...messages.map(pending)].map(send)),
+    },
+  };
+};
+
+/** Keeps the recent metrics of all processes in memory, and evaluates the rules over them. */
+export const openEvaluator = (deps: EvaluatorDeps) => {
+  const { db, log, metrics, service, instance, rules, routes } = deps;
+  const reach = maxLookbacks([rules.reach, operationsLookback]);
+  const keepMs = Math.max(...reach.values()) + evaluationIntervalMs;
+  const history = openHistory(reach);
+  const evaluate = openEvaluation(rules, (rule, error) => log.error({ err: error, rule }, 'alert rule failed'));
+  let loadedUntilMs = 0;
+  return {
+    readOwnMetrics: async (now: Date): Promise<Reading> => ({
+      instance,
+      ms: now.getTime(),
+      samples: await readRegistry(metrics, reach, service),
+    }),
+    add: history.add,
+    /** Loads the other processes' new readings, and periodically prunes the stored ones. */
+    loadOthers: async (now: Date): Promise<void> => {
+      const ms = now.getTime();
+      const since = new Date(Math.max(ms - keepMs, loadedUntilMs - 60_000));
+      for (const reading of await readingsSince(db, since, instance)) history.add(reading);
+      loadedUntilMs = ms;
+      if (ms % pruneIntervalMs < evaluationIntervalMs) {
+        await downsampleReadings(db, { before: new Date(ms - keepMs), now });
+        await pruneAlerts(db, now);
+      }
+      history.endSilent(ms - silentMs, ms);
+    },
+    /** Keeps the other processes' last values while their readings cannot be loaded. */
+    holdOthers: (now: Date): void => history.hold(instance, now.getTime()),
+    evaluate: (known: Known, now: Date): Outcome => {
+      const moment = { ms: now.getTime(), series: history.series };
+      const outcome = evaluateCycle(routes, known, evaluate(moment, activeAlertsOf(known.alerts)), now);
+      for (const alert of outcome.alerts) logAlert(deps, alert);
+      return outcome;
+    },
+  };
+};
