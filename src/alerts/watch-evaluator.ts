@@ -51,13 +51,20 @@ export type EvaluatorDeps = DeliverDeps & {
 const pending = (message: Message): StoredMessage => ({ ...message, state: 'pending', sentAt: null });
 
 /** Logs an alert that is firing or resolved, regardless of the routes. */
-const logAlert = ({ log }: EvaluatorDeps, { id, name, state, severity, labels, annotations }: Alert): void => {
+const logAlert = (
+  { log }: EvaluatorDeps,
+  { id, name, state, severity, labels, annotations }: Alert,
+): void => {
   if (state === 'pending') return;
   const level = state === 'resolved' ? 'info' : severity === 'critical' ? 'error' : 'warn';
   log[level]({ alertId: id, alert: name, state, labels }, annotations['summary'] ?? name);
 };
 
-const save = async ({ jobs }: EvaluatorDeps, tx: Tx, { alerts, dropped, messages }: Changes): Promise<void> => {
+const save = async (
+  { jobs }: EvaluatorDeps,
+  tx: Tx,
+  { alerts, dropped, messages }: Changes,
+): Promise<void> => {
   await dropAlerts(tx, dropped);
   await saveAlerts(tx, alerts);
   for (const messageId of await saveMessages(tx, messages))
@@ -75,11 +82,19 @@ export const loadKnown = async (deps: EvaluatorDeps, now: Date): Promise<Known> 
   const alerts = await unclosedAlerts(deps.db);
   await planActions(deps, alerts, now);
   const ids = alerts.map(({ id }) => id);
-  return { alerts, messages: await messagesForAlerts(deps.db, ids), silences: await silencesAt(deps.db, now) };
+  return {
+    alerts,
+    messages: await messagesForAlerts(deps.db, ids),
+    silences: await silencesAt(deps.db, now),
+  };
 };
 
 /** Stores an evaluation, provided that the lease is still held. */
-export const saveOutcome = async (deps: EvaluatorDeps, { fence }: Leading, outcome: Outcome): Promise<Leading> => {
+export const saveOutcome = async (
+  deps: EvaluatorDeps,
+  { fence }: Leading,
+  outcome: Outcome,
+): Promise<Leading> => {
   if (outcome.alerts.length + outcome.dropped.length + outcome.messages.length > 0)
     await transaction(deps.db, async (tx) => {
       await assertFence(tx, fence);
@@ -125,7 +140,9 @@ export const openEvaluator = (deps: EvaluatorDeps) => {
   const reach = maxLookbacks([rules.reach, operationsLookback]);
   const keepMs = Math.max(...reach.values()) + evaluationIntervalMs;
   const history = openHistory(reach);
-  const evaluate = openEvaluation(rules, (rule, error) => log.error({ err: error, rule }, 'alert rule failed'));
+  const evaluate = openEvaluation(rules, (rule, error) =>
+    log.error({ err: error, rule }, 'alert rule failed'),
+  );
   let loadedUntilMs = 0;
   return {
     readOwnMetrics: async (now: Date): Promise<Reading> => ({

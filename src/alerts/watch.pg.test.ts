@@ -4,7 +4,7 @@ import { type MailSink, startMailSink } from '../../sandbox/mail.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
 import { startTcpProxy, type TcpProxy } from '../../test/services/tcp-proxy.ts';
 import { silentLog } from '../platform/log.ts';
-import { openMailer } from '../platform/messaging/mail.ts';
+import { openMailer } from '../platform/messaging/smtp.ts';
 import { openMetrics } from '../platform/metrics.ts';
 import { watchDatabase } from '../platform/postgres/database-metrics.ts';
 import { openPool } from '../platform/postgres/pool.ts';

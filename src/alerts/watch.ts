@@ -14,7 +14,14 @@ import {
   saveBacklog,
   saveOutcome,
 } from './watch-evaluator.ts';
-import { type Following, following, isolated, type Leading, leading, type WatchState } from './watch-state.ts';
+import {
+  type Following,
+  following,
+  isolated,
+  type Leading,
+  leading,
+  type WatchState,
+} from './watch-state.ts';
 
 /** Lease duration, and so the failover delay when the evaluating process dies. */
 const leaseTtlMs = 20_000;
@@ -78,7 +85,8 @@ const openStateMachine = (deps: WatchDeps, deliver: (messages: readonly Message[
 
   return {
     step,
-    saveOwnMetrics: async (): Promise<void> => saveReading(deps.db, await evaluator.readOwnMetrics(deps.clock())),
+    saveOwnMetrics: async (): Promise<void> =>
+      saveReading(deps.db, await evaluator.readOwnMetrics(deps.clock())),
     resign: async (): Promise<void> => {
       if (state.name !== 'following') await releaseLease(deps.db, state.fence).catch(() => false);
     },

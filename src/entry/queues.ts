@@ -11,6 +11,7 @@ import { orderQueues } from '../orders/jobs.ts';
 import { pipelineQueues, pipelineRetries } from '../pipelines/jobs.ts';
 import type { Queue } from '../platform/jobs/jobs.ts';
 import { type RetryRun, retryOf } from '../platform/jobs/run-kinds.ts';
+import { mailQueues } from '../platform/messaging/mail-worker.ts';
 import { auditCheckQueue } from '../platform/security/audit-check.ts';
 import { backupRun, drillRun, recoveryQueues } from '../recovery/jobs.ts';
 import { reportQueues, retryReport } from '../reports/jobs.ts';
@@ -19,6 +20,7 @@ import { reportQueues, retryReport } from '../reports/jobs.ts';
 export const allQueues: readonly Queue<object>[] = [
   ...orderQueues,
   ...reportQueues,
+  ...mailQueues,
   ...consolidateQueues,
   ...loadQueues,
   ...lakeQueues,

@@ -21,6 +21,7 @@ import { watchRuns } from '../platform/jobs/run-metrics.ts';
 import { watchStuckJobs } from '../platform/jobs/stuck-jobs.ts';
 import { holderName } from '../platform/ledger/leases.ts';
 import { watchUnsentMail } from '../platform/messaging/mail-metrics.ts';
+import { workOnMail } from '../platform/messaging/mail-worker.ts';
 import { openSqs } from '../platform/messaging/sqs.ts';
 import { reportRunning } from '../platform/metrics.ts';
 import { workOnAuditChecks } from '../platform/security/audit-check.ts';
@@ -85,9 +86,9 @@ export const startWorker = async (
     holder: holderName('report'),
     removeDeadFolders: () => removeDeadWorkFolders(config.LASTRO_HOME),
     concurrency: config.REPORT_CONCURRENCY,
-    sendMail: senders.sendMail,
     reached,
   });
+  await workOnMail({ db, jobs, log, clock, send: senders.sendMail, reached });
   const stopping = new AbortController();
   const runLastro = openRunLastro({ home: config.LASTRO_HOME, stopping: stopping.signal });
   const runDeps = { jobs, db, log, runLastro, serviceNow: configuredServiceNow(config) };

@@ -8,6 +8,7 @@ import { openCommandJobs } from '../platform/jobs/command-jobs.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
 import { holderName } from '../platform/ledger/leases.ts';
 import { openLog } from '../platform/log.ts';
+import { mailQueue } from '../platform/messaging/mail.ts';
 import { callbackProblem, webhookPolicy } from '../platform/messaging/webhooks.ts';
 import { publicUrl } from '../platform/public-url.ts';
 import { installationSecret } from '../platform/security/installation-secrets.ts';
@@ -43,7 +44,7 @@ const openCommandDeps = async (context: CliContext, addsJobs: boolean) => {
   const db = await context.postgres();
   const { store, close } = await openConfiguredStore(config);
   const log = openLog({ level: 'warn', service: 'report', destination: context.stderr });
-  const jobs = addsJobs ? await openCommandJobs(context, reportQueues) : undefined;
+  const jobs = addsJobs ? await openCommandJobs(context, [...reportQueues, mailQueue]) : undefined;
   const noJobs: Pick<Jobs, 'enqueue'> = {
     enqueue: async () => {
       throw new Error('this command cannot enqueue jobs');

@@ -100,7 +100,6 @@ const removeRows = async (db: Pool, now: Date): Promise<number> => {
      SELECT count(*)::int AS n FROM gone`,
     [now, rowDays],
   );
-  await db.query(`DELETE FROM emails WHERE criado_em < $1::timestamptz - interval '90 days'`, [now]);
   return rows[0]?.n ?? 0;
 };
 

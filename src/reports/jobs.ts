@@ -1,7 +1,6 @@
 import { ExpectedError } from '../platform/cli/errors.ts';
 import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
 import type { RetryRun } from '../platform/jobs/run-kinds.ts';
-import { deliverMail, type MailDeps, mailQueue } from '../platform/messaging/mail.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import {
@@ -32,7 +31,6 @@ const orphansQueue: Queue<object> = { ...once, name: 'report-orphans' };
 /** All report queues. Every process that enqueues or works on them must declare them. */
 export const reportQueues: readonly Queue<object>[] = [
   reportQueue,
-  mailQueue,
   housekeepingQueue,
   schedulesQueue,
   orphansQueue,
@@ -62,11 +60,8 @@ export const retryReport: RetryRun = ({ pool, jobs }, { subject: id }, by) =>
 
 export type ReportWorkDeps = RunDeps &
   ReportHousekeepingDeps &
-  SubmitDeps &
-  Omit<MailDeps, 'send'> & {
+  SubmitDeps & {
     readonly jobs: Jobs;
-    /** Sends an e-mail. Absent if this installation has no e-mail configured. */
-    readonly sendMail?: MailDeps['send'] | undefined;
     /** Removes what killed processes staged on this machine. */
     readonly removeDeadFolders?: () => Promise<unknown>;
     /** Returns a person's opaque id. */
@@ -80,7 +75,7 @@ export type ReportWorkDeps = RunDeps &
  * process, because a large one would outlast the shutdown timeout.
  */
 export const workOnReports = async (deps: ReportWorkDeps): Promise<{ stop: () => void }> => {
-  const { jobs, db, sendMail } = deps;
+  const { jobs, db } = deps;
   const stopping = new AbortController();
   const runNextReport = async (attempt: number): Promise<void> => {
     const made = await runReport(deps, { signal: stopping.signal });
@@ -93,8 +88,6 @@ export const workOnReports = async (deps: ReportWorkDeps): Promise<{ stop: () =>
   // large one.
   for (let slot = 0; slot < deps.concurrency; slot++)
     await jobs.work(reportQueue, 1, (_, { attempt }) => runNextReport(attempt));
-  if (sendMail)
-    await jobs.work(mailQueue, 4, (job, context) => deliverMail({ ...deps, send: sendMail }, job, context));
   await jobs.work(housekeepingQueue, 1, async () => {
     await maintainReports(deps);
   });

@@ -7,7 +7,8 @@ import { startSandbox } from '../../sandbox/sandbox.ts';
 import { type Desk, eventually, openDesk } from '../../test/services/desk.ts';
 import { eventsOf, smallReports } from '../../test/services/reports.ts';
 import { ReportTooLargeError } from '../platform/files/writers/too-large.ts';
-import { deliverMail, openMailer } from '../platform/messaging/mail.ts';
+import { deliverMail } from '../platform/messaging/mail-worker.ts';
+import { openMailer } from '../platform/messaging/smtp.ts';
 import type { ReportView } from './view.ts';
 
 let desk: Desk;

@@ -29,7 +29,7 @@ const request = {
 export const newReportExample = { ...request, purpose: 'Auditoria interna de janeiro' };
 
 const reportExample = {
-  reportId: 'rep_01M81PDKKEBBWBKYMFH9KZJZRH',
+  reportId: 'rpt_01M81PDKKEBBWBKYMFH9KZJZRH',
   status: 'completed' as const,
   purpose: newReportExample.purpose,
   request,
@@ -55,8 +55,8 @@ const reportExample = {
   downloads: 0,
   unread: true,
   links: {
-    self: '/v1/reports/rep_01M81PDKKEBBWBKYMFH9KZJZRH',
-    download: '/v1/reports/rep_01M81PDKKEBBWBKYMFH9KZJZRH/download',
+    self: '/v1/reports/rpt_01M81PDKKEBBWBKYMFH9KZJZRH',
+    download: '/v1/reports/rpt_01M81PDKKEBBWBKYMFH9KZJZRH/download',
   },
 };
 

@@ -9,7 +9,7 @@ import { openFileCache } from '../../src/lake/file-cache.ts';
 import { openLake } from '../../src/lake/iceberg/tables.ts';
 import { removeDeadWorkFolders } from '../../src/platform/cli/temp-dir.ts';
 import { openDuckDb } from '../../src/platform/duckdb/session.ts';
-import { mailFailpoints } from '../../src/platform/messaging/mail.ts';
+import { mailFailpoints } from '../../src/platform/messaging/mail-worker.ts';
 import { removeOrphans } from '../../src/reports/housekeeping.ts';
 import { reportFailpoints } from '../../src/reports/rendering/run.ts';
 import { submitReport } from '../../src/reports/requests/submit.ts';

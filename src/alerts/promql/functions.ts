@@ -60,7 +60,10 @@ export const callOf = (source: Source, node: SyntaxNode, { compile, select }: Pa
   };
   const takes = (least: number, most = least): void => {
     if (given.length < least || given.length > most)
-      source.refuse(node, `has ${given.length} arguments, expected ${given.length < least ? `at least ${least}` : `at most ${most}`}`);
+      source.refuse(
+        node,
+        `has ${given.length} arguments, expected ${given.length < least ? `at least ${least}` : `at most ${most}`}`,
+      );
   };
 
   if (overTime[name]) {

@@ -25,7 +25,7 @@ import { configuredServiceNow, probeServiceNow } from '../../platform/jobs/incid
 import type { KafkaAddress } from '../../platform/kafka/address.ts';
 import { kafkaConnection, probeKafka } from '../../platform/kafka/client.ts';
 import { openSchemaRegistry } from '../../platform/kafka/schema-registry.ts';
-import { openMailer } from '../../platform/messaging/mail.ts';
+import { openMailer } from '../../platform/messaging/smtp.ts';
 import { callbackProblem, signersOf, webhookPolicy } from '../../platform/messaging/webhooks.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { readUpRecord } from '../home-lock.ts';

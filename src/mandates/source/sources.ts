@@ -10,12 +10,17 @@ import {
 } from '../../partners/partners.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import {
+  failedNotifications,
+  isOwnNotification,
+  type NotificationDeps,
+  sendNotification,
+} from '../../platform/messaging/notifications.ts';
 import { approvalsOf } from '../model/compile.ts';
 import { catalogKinds, overlaid, referenceDataOf } from '../model/reference-data.ts';
 import { readStoredAnswers, readStoredAnswersAsOf } from '../store/answers.ts';
 import { readOwnOrHeadOffice, readRecord } from '../store/records.ts';
 import { completed, completedPeople } from './completed.ts';
-import { failedNotifications, isOwnNotification, type MailDeps, mailNotification } from './notifications.ts';
 import { readCivilRecords, readContacts } from './people.ts';
 import { recordedResponse, responseOf } from './responses.ts';
 import {
@@ -28,7 +33,7 @@ import {
   storedReferenceData,
 } from './stored-partners.ts';
 
-export type SourcesDeps = MailDeps &
+export type SourcesDeps = NotificationDeps &
   Pick<SourceDeps, 'asOf'> & {
     config: Pick<Config, 'MANDATES_SERVE' | 'MANDATES_FIRST' | 'MANDATES_ADD_APPROVALS' | 'SMTP_URL'>;
   };
@@ -258,7 +263,7 @@ const notifications = (
             'rejected',
             'set SMTP_URL, or "notify: false" on the area',
           );
-        return responseOf('notifications', await mailNotification(deps, input), deps.clock());
+        return responseOf('notifications', await sendNotification(deps, input), deps.clock());
       },
     }),
   // Route by id prefix, because the settings may have changed since the notification was sent.

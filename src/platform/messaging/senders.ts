@@ -1,7 +1,8 @@
 import type { Config } from '../config.ts';
 import { connectionsOf } from '../connections/connections.ts';
 import { type HttpClient, openHttpClients } from '../connections/http-client.ts';
-import { openMailer, type SendMail } from './mail.ts';
+import type { SendMail } from './mail.ts';
+import { openMailer } from './smtp.ts';
 import { openWebhooks, type SendWebhook, webhookPolicy } from './webhooks.ts';
 
 /** A process's outbound channels: e-mail, webhooks and alerts. */

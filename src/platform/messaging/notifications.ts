@@ -1,13 +1,11 @@
 import { hash } from 'node:crypto';
 import type { Pool } from 'pg';
-import type { Arrival } from '../../partners/contract.ts';
-import type { Notification } from '../../partners/partners.ts';
-import type { Jobs } from '../../platform/jobs/jobs.ts';
-import { type Mail, mailQueue } from '../../platform/messaging/mail.ts';
-import { batched } from '../../platform/postgres/coalesce.ts';
-import { transaction } from '../../platform/postgres/pool.ts';
+import type { Jobs } from '../jobs/jobs.ts';
+import { batched } from '../postgres/coalesce.ts';
+import { transaction } from '../postgres/pool.ts';
+import { type Mail, mailQueue, storeMails } from './mail.ts';
 
-export type MailDeps = { db: Pool; jobs: Pick<Jobs, 'enqueueAll'>; clock: () => Date };
+export type NotificationDeps = { db: Pool; jobs: Pick<Jobs, 'enqueueAll'>; clock: () => Date };
 
 /** Id prefixes for notifications sent by SMTP, and for those whose recipient has no e-mail address. */
 const prefixes = { mail: 'mailed_', none: 'unmailed_' };
@@ -15,7 +13,7 @@ const prefixes = { mail: 'mailed_', none: 'unmailed_' };
 export const isOwnNotification = (id: string): boolean =>
   id.startsWith(prefixes.mail) || id.startsWith(prefixes.none);
 
-const subjects: Record<Notification['template'], string> = {
+const subjects = {
   signature_requested: 'Sua assinatura foi solicitada',
   order_refused: 'Ordem de assinatura recusada',
   quorum_missing: 'Há uma pendência na representação da empresa',
@@ -23,22 +21,27 @@ const subjects: Record<Notification['template'], string> = {
   order_expired: 'Ordem de assinatura vencida',
 };
 
-const queueMails = batched<MailDeps, Mail, void>(({ db, jobs, clock }, mails) =>
+/** A notification about an order that Lastro sends itself, in place of a notifications partner. */
+type Notification = {
+  readonly idempotencyKey: string;
+  readonly orderKey: string;
+  readonly template: keyof typeof subjects;
+  readonly recipient: { readonly email: string | null };
+  /** Absent for orders placed by releases up to 0.2. */
+  readonly message?: Pick<Mail, 'subject' | 'text'>;
+};
+
+const queueMails = batched<NotificationDeps, Mail, void>(({ db, jobs, clock }, mails) =>
   transaction(db, async (tx) => {
-    const { rows } = await tx.query<{ mailId: string }>(
-      `INSERT INTO emails (email_id, destinatario, assunto, corpo, criado_em)
-       SELECT id, "to", subject, text, $2 FROM json_to_recordset($1) AS m (id text, "to" text, subject text, text text)
-       ORDER BY id ON CONFLICT DO NOTHING RETURNING email_id AS "mailId"`,
-      [JSON.stringify(mails), clock()],
-    );
-    if (rows.length > 0) await jobs.enqueueAll(tx, mailQueue, rows);
+    const stored = await storeMails(tx, mails, clock());
+    if (stored.length > 0) await jobs.enqueueAll(tx, mailQueue, stored);
     return mails.map(() => undefined);
   }),
 );
 
 /** Queues a notification in the mail outbox, once per idempotency key. */
-export const mailNotification = async (
-  deps: MailDeps,
+export const sendNotification = async (
+  deps: NotificationDeps,
   { idempotencyKey, orderKey, template, recipient, message }: Notification,
 ): Promise<{ id: string; channel: string | null }> => {
   const key = hash('sha256', idempotencyKey).slice(0, 32);
@@ -54,9 +57,9 @@ export const mailNotification = async (
 
 /** SMTP does not confirm delivery, so only failures are known: no address, or a server that kept refusing. */
 export const failedNotifications = async (
-  { db, clock }: MailDeps,
+  { db, clock }: NotificationDeps,
   ids: readonly string[],
-): Promise<Arrival[]> => {
+): Promise<{ id: string; arrived: false; channel: null; at: string }[]> => {
   const { rows } = await db.query<{ id: string }>(
     `SELECT email_id AS id FROM emails WHERE email_id = ANY ($1) AND status_envio = 'morto'`,
     [ids],
