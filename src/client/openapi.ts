@@ -3021,7 +3021,7 @@ export type Api = {
         dayFirstColumns: string[];
         texts: string[];
       } | null;
-      notices: { line: number; code: 'renamed' | 'cleared'; field: string; message: string }[];
+      notices: { line: number; code: 'renamed' | 'cleared' | 'revoked'; field: string; message: string }[];
     };
   };
   'POST /v1/orders/{orderKey}/review/documents': {

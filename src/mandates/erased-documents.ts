@@ -6,11 +6,13 @@ export type CitedDocument = { readonly company: string; readonly sha256: string 
 
 type CompanyVersion = { readonly chave: string; readonly conteudo: string };
 
-/** The documents that the person's entries in these versions cite. */
+/** The documents that the person's entries in these versions cite, directly or through their instruments. */
 export const documentsOfEntries = (versions: readonly CompanyVersion[], cpf: string): CitedDocument[] => {
   const found = versions.flatMap(({ chave, conteudo }) => {
-    const own = ((JSON.parse(conteudo) as Company).people ?? []).filter((entry) => entry.cpf === cpf);
-    const hashes = JSON.stringify(own).match(/(?<="sha256:)[0-9a-f]{64}/g) ?? [];
+    const { people = [], instruments = [] } = JSON.parse(conteudo) as Company;
+    const own = people.filter((entry) => entry.cpf === cpf);
+    const cited = instruments.filter(({ id }) => own.some(({ instrument }) => instrument === id));
+    const hashes = JSON.stringify([own, cited]).match(/(?<="sha256:)[0-9a-f]{64}/g) ?? [];
     return hashes.map((sha256) => ({ company: chave, sha256 }));
   });
   return [...new Map(found.map((each) => [`${each.company} ${each.sha256}`, each])).values()];

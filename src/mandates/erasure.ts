@@ -9,6 +9,8 @@ import {
   isCitedByOthers,
   removeDocuments,
 } from './erased-documents.ts';
+import { personalInstruments } from './model/instruments.ts';
+import { grantTermOf } from './model/members.ts';
 import type { Company, Entry } from './model/schema.ts';
 import { activate, lockMandates, rowOf } from './store/records.ts';
 
@@ -32,11 +34,22 @@ const erasedName = 'Pessoa apagada';
 /** Whether a response from a past version has a placeholder where an erased person was. */
 export const namesErasedPerson = ({ raw }: { raw: string }): boolean => raw.includes(`"${erasedName}"`);
 
+/** Reduces the powers of attorney that only this person holds to their kind and dates. */
+const withoutPersonalInstruments = (company: Company, cpf: string): Company => {
+  const personal = personalInstruments(company, cpf);
+  const instruments = company.instruments?.map((instrument) => {
+    const { title, registry, document, ...dates } = instrument;
+    return personal.includes(instrument) ? dates : instrument;
+  });
+  return personal.length > 0 ? { ...company, instruments } : company;
+};
+
 /** The content with the person's entries reduced to a role and a term, and a placeholder for the CPF everywhere. */
 const redacted = (text: string, cpf: string, placeholder: string): string =>
   JSON.stringify(
     JSON.parse(text, (_, value) => {
       if (value === cpf) return placeholder;
+      if (Array.isArray(value?.instruments)) return withoutPersonalInstruments(value, placeholder);
       if (value?.cpf !== placeholder || value.name === undefined) return value;
       const {
         cpf: own,
@@ -50,6 +63,8 @@ const redacted = (text: string, cpf: string, placeholder: string): string =>
         upTo,
         limits,
         suspended,
+        instrument,
+        revokedAt,
       } = value;
       const reservations = value.reservations?.map(() => 'Texto apagado');
       return {
@@ -66,6 +81,8 @@ const redacted = (text: string, cpf: string, placeholder: string): string =>
         limits,
         suspended,
         reservations,
+        instrument,
+        revokedAt,
       };
     }),
   );
@@ -74,14 +91,20 @@ const redacted = (text: string, cpf: string, placeholder: string): string =>
 const withoutPerson = (
   company: Company,
   cpf: string,
-  today: string,
+  at: Date,
 ): Company | MandateErasure['kept'][number]['ground'] => {
   const own = (company.people ?? []).filter((entry) => entry.cpf === cpf);
-  const isInOffice = own.some(
-    ({ until, afterTerm, afterTermUntil }) => ((afterTerm ? afterTermUntil : until) ?? today) >= today,
-  );
+  const today = dayInBrazil(at);
+  const isInOffice = own.some((entry) => {
+    const { until, afterTerm, afterTermUntil, revokedAt } = grantTermOf(company, entry);
+    const isRevoked = revokedAt !== undefined && new Date(revokedAt) <= at;
+    return !isRevoked && ((afterTerm ? afterTermUntil : until) ?? today) >= today;
+  });
   if (isInOffice && company.active !== false) return 'in_office';
-  const rest = { ...company, people: company.people?.filter((entry) => entry.cpf !== cpf) };
+  const rest = {
+    ...withoutPersonalInstruments(company, cpf),
+    people: company.people?.filter((entry) => entry.cpf !== cpf),
+  };
   return JSON.stringify(rest).includes(`"${cpf}"`) ? 'named_by_others' : rest;
 };
 
@@ -106,7 +129,7 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
       const next = request.isHeld
         ? 'legal_hold'
         : tipo === 'companies'
-          ? withoutPerson(JSON.parse(conteudo), cpf, dayInBrazil(request.at))
+          ? withoutPerson(JSON.parse(conteudo), cpf, request.at)
           : chave === cpf
             ? null
             : 'named_by_others';

@@ -22,5 +22,5 @@
       plain: resposta_id revisao_id envelope_id area_id poder
   store:
     - prefix: mandates/documents/
-      about: Uploaded documents. A person's own, and those that only their entries cite, are deleted a day after the erasure. An order's signed papers are deleted a day after the order.
+      about: Uploaded documents. A person's own, and those that only their entries and powers of attorney cite, are deleted a day after the erasure. An order's signed papers are deleted a day after the order.
       erasure: erased

@@ -9,6 +9,7 @@ const descriptions = {
   clause_binds: 'a clause in words sends orders to review',
   capital_incomplete: 'part of the capital has no holder',
   delegation_undated: 'a sub-delegation has no date',
+  delegation_unlinked: 'a substabelecimento names no delegator',
   role_not_named: 'no rule names a role',
   role_not_held: 'nobody has a role that a rule names',
 };

@@ -31,7 +31,7 @@ export type Proposed = Entry & { basedOn: number };
 type Item = Record<string, unknown>;
 type Difference = Preview['differences'][number];
 
-const listSections = ['people', 'rules', 'approvals'] as const;
+const listSections = ['instruments', 'people', 'rules', 'approvals'] as const;
 
 /** Lists are compared item by item, so that an edited person shows as one difference. Section null is everything else. */
 const differencesOf = (before: Item | null, after: Item, isCompany: boolean): Difference[] => {

@@ -1,7 +1,14 @@
 import { namesIn, parseInput } from '../../quorum/quorum.ts';
 import { centsOf, roleId } from './fields.ts';
-import { chainOf } from './instruments.ts';
-import { mandatoryPeople, overlap, reservationsOf, sourceRoles } from './members.ts';
+import { chainOf, termOf } from './instruments.ts';
+import {
+  grantDaysOf,
+  isSameGrant,
+  mandatoryPeople,
+  overlap,
+  reservationsOf,
+  sourceRoles,
+} from './members.ts';
 import { mandateOf } from './powers.ts';
 import { caseOf, openIds } from './quorum-case.ts';
 import {
@@ -93,7 +100,10 @@ const checkRepresentative = (
     'this CPF or CNPJ is listed above under a different name',
   );
   refuse(
-    earlier.some((other) => roleId(other.role) === roleId(entry.role) && overlap(other, entry)),
+    earlier.some(
+      (other) =>
+        isSameGrant(other, entry) && overlap(grantDaysOf(company, other), grantDaysOf(company, entry)),
+    ),
     [],
     'this person is listed above in the same role, with a term that overlaps',
   );
@@ -104,7 +114,11 @@ const checkRepresentative = (
   }
   // The engine ignores the memberships of a mandatory person, so restrictions on a membership would have no
   // effect.
-  const isRestricted = () => entry.from || until || reservationsOf(entry).length > 0;
+  const isRestricted = () =>
+    entry.from ||
+    until ||
+    reservationsOf(entry).length > 0 ||
+    own.some((other) => termOf(company, other).from !== termOf(company, entry).from);
   refuse(
     mandatory.has(documentOf(entry)) &&
       (delegatedBy || afterTerm === 'unconfirmed' || (own.length > 1 && isRestricted())),

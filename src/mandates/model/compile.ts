@@ -3,7 +3,8 @@ import type { Alternative, Fact, Group, Membership, Requirement, Rule } from '..
 import { namesIn } from '../../quorum/quorum.ts';
 import { bindingNeeds } from './binding-needs.ts';
 import { centsOf, roleId, roleStem } from './fields.ts';
-import { membershipOf, reservationsOf, validityOf } from './members.ts';
+import { termOf } from './instruments.ts';
+import { isNeverInForce, membershipOf, reservationsOf, validityOf } from './members.ts';
 import {
   type Company,
   type MandateRule,
@@ -13,7 +14,7 @@ import {
   signersOf,
 } from './schema.ts';
 import { type TemplateTarget, templateRules } from './templates.ts';
-import { type Office, officesOf, united } from './terms.ts';
+import { isEmpty, type Office, officesOf, spanOf, united } from './terms.ts';
 import { type OfficesOf, ofWholeCapital, weighedGroups, withRoleVariants } from './whole-pools.ts';
 
 /** One company's mandate in the quorum contract's form, for every power. People are named by CPF. */
@@ -62,13 +63,14 @@ const openGroups = (
     }
     return id;
   };
-  const membership = (entry: Representative): Membership => {
+  const membership: TemplateTarget['membership'] = (entry) => {
+    if (isNeverInForce(company, entry)) return [];
     const reservations = limitsPerson(entry) ? [] : reservationsOf(entry);
     const member = membershipOf(company, entry, { prefix, reservations });
     origins.set(member, ['people', people.indexOf(entry)]);
-    return member;
+    return [member];
   };
-  for (const entry of people) groups.get(groupOf(entry.role))?.members.push(membership(entry));
+  for (const entry of people) groups.get(groupOf(entry.role))?.members.push(...membership(entry));
   const held = [...groups.keys()];
   const membersOf = (id: string): Membership[] => groups.get(id)?.members ?? [];
   const add = (id: string, roles: string[], members: Membership[]): string => {
@@ -152,7 +154,7 @@ export const compile = (company: Company, options: CompileOptions): Compiled => 
       return made.rules.map((one) => {
         const parts = [id, ...(powers.length > 1 ? [power] : []), ...(rule.template ? [one.id] : [])];
         const widened = withRoleVariants(prefixFacts(one, prefix), roles.widened);
-        const whole = { ...widened, ...scopeOf(rule), id: parts.join('/'), version };
+        const whole = { ...widened, ...scopeOf(company, rule), id: parts.join('/'), version };
         if (rule.review && !rule.forbid && !rule.addsSigners) clauses.push(whole.id);
         origins.set(whole, ['rules', index]);
         return whole;
@@ -186,19 +188,20 @@ export const compile = (company: Company, options: CompileOptions): Compiled => 
   };
 };
 
-const scopeOf = ({
-  channels,
-  products,
-  for: company,
-  exceptPowers,
-  ...term
-}: MandateRule): Partial<Rule> => ({
-  ...(channels && { channels }),
-  ...(products && { products }),
-  ...(company && { for: company }),
-  ...(exceptPowers && { exceptPowers }),
-  ...((term.from || term.until) && validityOf(term)),
-});
+/** The engine has no empty terms. A rule that ends before it begins keeps its place, at a time that no order has. */
+const neverInForce = { from: '1900-01-01T00:00:00Z', to: '1900-01-01T00:00:01Z' };
+
+const scopeOf = (company: Company, rule: MandateRule): Partial<Rule> => {
+  const { channels, products, exceptPowers } = rule;
+  const validity = validityOf(termOf(company, rule));
+  return {
+    ...(channels && { channels }),
+    ...(products && { products }),
+    ...(rule.for && { for: rule.for }),
+    ...(exceptPowers && { exceptPowers }),
+    ...((validity.from || validity.to) && (isEmpty(spanOf(validity)) ? neverInForce : validity)),
+  };
+};
 
 const prefixFacts = (rule: Rule, prefix: string): Rule => {
   if (prefix === '') return rule;
@@ -256,10 +259,10 @@ const alternativeOf = (
 
 /** A company's approvals on record. Their ids name the version, so that a decision can be traced to it. */
 export const approvalsOf = (
-  { approvals = [] }: Company,
+  company: Company,
   { version, prefix }: Pick<CompileOptions, 'version' | 'prefix'>,
 ): Approval[] =>
-  approvals.map((approval, index) => ({
+  (company.approvals ?? []).map((approval, index) => ({
     id: `${prefix}v${version}-aprovacao-${index + 1}`,
     fact: `${prefix}${approval.fact}`,
     holds: approval.holds ?? true,
@@ -267,6 +270,6 @@ export const approvalsOf = (
     maxCents: approval.upTo === undefined ? null : centsOf(approval.upTo),
     contractId: approval.contract ?? null,
     areaId: null,
-    ...validityOf(approval),
+    ...validityOf(termOf(company, approval)),
     document: approval.document ? { sha256: approval.document.slice('sha256:'.length), name: null } : null,
   }));

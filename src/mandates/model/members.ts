@@ -1,19 +1,27 @@
 import type { Membership, Reservation } from '../../quorum/contract.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import { centsOf, roleId } from './fields.ts';
+import { chainOf, daysOf, earliest, type Term, termOf } from './instruments.ts';
 import { type Company, documentOf, type Representative, signersOf } from './schema.ts';
-import { endingBy } from './terms.ts';
+import { endingBy, isEmpty, spanOf } from './terms.ts';
 
-type Term = { from?: string | undefined; until?: string | undefined };
+type Validity = { from: string | null; to: string | null };
 
-/** Inclusive calendar days as the contract's `[from, to)`. */
-export const validityOf = ({ from, until }: Term): { from: string | null; to: string | null } => ({
-  from: from === undefined ? null : startOfDay(from),
-  to: until === undefined ? null : endOfDay(until),
-});
+/** Inclusive calendar days as the contract's `[from, to)`, ending at a revocation. The result may be empty. */
+export const validityOf = ({ from, until, revokedAt }: Term): Validity => {
+  const to = until === undefined ? null : endOfDay(until);
+  return {
+    from: from === undefined ? null : startOfDay(from),
+    to: revokedAt !== undefined && Date.parse(revokedAt) < spanOf({ to }).end ? revokedAt : to,
+  };
+};
 
 export const overlap = (one: Term, other: Term): boolean =>
   (one.from ?? '') <= (other.until ?? '9') && (other.from ?? '') <= (one.until ?? '9');
+
+export const isSameGrant = (one: Representative, other: Representative): boolean =>
+  documentOf(one) === documentOf(other) && roleId(one.role) === roleId(other.role);
 
 /** Returns the reservations (limits and suspensions) of one entry of `people`, excluding its term. */
 export const reservationsOf = ({
@@ -44,14 +52,16 @@ export const sourceRoles = ({ people = [] }: Company, { delegatedBy }: Represent
 ];
 
 /** The delegator's terms in the role that a sub-delegation names, earliest first. */
-export const grantsOf = ({ people = [] }: Company, { delegatedBy }: Representative): Representative[] =>
-  delegatedBy
-    ? people
-        .filter(
-          ({ cpf, role }) => cpf === delegatedBy.cpf && roleId(role) === roleId(delegatedBy.role ?? role),
-        )
-        .sort((one, other) => (one.from ?? '').localeCompare(other.from ?? ''))
-    : [];
+export const grantsOf = (company: Company, { delegatedBy }: Representative): Representative[] => {
+  if (!delegatedBy) return [];
+  const orderOf = (grant: Representative): string => {
+    const { from = '', revokedAt = '9' } = termOf(company, grant);
+    return `${from} ${revokedAt}`;
+  };
+  return (company.people ?? [])
+    .filter(({ cpf, role }) => cpf === delegatedBy.cpf && roleId(role) === roleId(delegatedBy.role ?? role))
+    .sort((one, other) => (orderOf(one) < orderOf(other) ? -1 : 1));
+};
 
 /**
  * Returns the delegator's term that a sub-delegation belongs to, and the following term, which does not
@@ -62,34 +72,89 @@ export const grantOf = (
   entry: Representative,
 ): { grant: Representative | undefined; next: Representative | undefined } => {
   const grants = grantsOf(company, entry);
-  const index = Math.max(
-    0,
-    grants.findLastIndex(({ from = '' }) => from <= (entry.from ?? '')),
-  );
-  return { grant: grants[index], next: grants[index + 1] };
+  if (grants.length < 2) return { grant: grants[0], next: undefined };
+  const above = chainOf(company, entry.instrument).slice(1);
+  const cited = grants.filter(({ instrument }) => above.some(({ id }) => id === instrument));
+  const candidates = cited.length > 0 ? cited : grants;
+  const { from = '' } = termOf(company, entry);
+  const grant = candidates.findLast((one) => (termOf(company, one).from ?? '') <= from) ?? candidates[0];
+  const later = grants.slice(grants.indexOf(grant as Representative) + 1);
+  return { grant, next: later.find((one) => !isEmpty(spanOf(validityOf(termOf(company, one))))) };
 };
+
+/** A grant and those that it is delegated from, nearest first. Stops at a cycle. */
+const delegationOf = (company: Company, entry: Representative): Representative[] => {
+  const chain = new Set<Representative>();
+  for (let one: Representative | undefined = entry; one && !chain.has(one); one = grantOf(company, one).grant)
+    chain.add(one);
+  return [...chain];
+};
+
+/** Returns a representative's effective term. A sub-delegation is revoked with the grant that it depends on. */
+export const grantTermOf = (company: Company, entry: Representative): Term => ({
+  ...termOf(company, entry),
+  revokedAt: earliest(...delegationOf(company, entry).map((one) => termOf(company, one).revokedAt)),
+});
+
+/** The days of a grant that another term of the same person and role may not share. */
+export const grantDaysOf = (company: Company, entry: Representative): Pick<Term, 'from' | 'until'> =>
+  daysOf(grantTermOf(company, entry));
+
+/** When a grant's regular term runs. If it begins on the day that its predecessor is revoked, it begins at that instant. */
+const grantValidityOf = (company: Company, entry: Representative): Validity => {
+  const term = grantTermOf(company, entry);
+  const validity = validityOf(term);
+  if (term.from === undefined) return validity;
+  const handovers = (company.people ?? [])
+    .filter((other) => other !== entry && isSameGrant(other, entry))
+    .flatMap((other) => grantTermOf(company, other).revokedAt ?? [])
+    .filter((at) => at < (term.revokedAt ?? '9') && dayInBrazil(new Date(at)) === term.from);
+  return { ...validity, from: handovers.sort().at(-1) ?? validity.from };
+};
+
+/** When the delegator's next term begins. The engine accepts any current term of the delegator, so it must be told. */
+const renewalOf = (company: Company, entry: Representative): string | null => {
+  const { next } = grantOf(company, entry);
+  return next ? grantValidityOf(company, next).from : null;
+};
+
+/** Whether a grant ends before it begins, or depends on one that does. The engine has no empty memberships. */
+export const isNeverInForce = (company: Company, entry: Representative): boolean =>
+  delegationOf(company, entry).some((one) => {
+    const { from, to } = grantValidityOf(company, one);
+    return [to, renewalOf(company, one)].some((end) => isEmpty(spanOf({ from, to: end })));
+  });
 
 /** People whom a rule names in `mandatory`. */
 export const mandatoryPeople = ({ rules = [] }: Company): Set<string> =>
   new Set(rules.flatMap(({ signers = [] }) => signers.flatMap((one) => signersOf(one).mandatory ?? [])));
 
-/** The engine ignores the memberships of a mandatory person, so the term must limit the person too. */
-export const termAsReservation = (entry: Representative): Reservation[] => {
-  const until = entry.afterTerm === 'stays' ? entry.afterTermUntil : entry.until;
-  const validity = validityOf({ from: entry.from, until });
+/**
+ * The engine ignores the memberships of a mandatory person, so the term must limit the person too. Several entries of
+ * such a person begin together, and the one that ends last counts.
+ */
+export const termAsReservation = (company: Company, entry: Representative): Reservation[] => {
+  const own = (company.people ?? []).filter((other) => documentOf(other) === documentOf(entry));
+  if (own[0] !== entry) return [];
+  const validity = own
+    .map((one) => grantTermOf(company, one))
+    .map((term) => validityOf(term.afterTerm === 'stays' ? { ...term, until: term.afterTermUntil } : term))
+    .reduce((one, other) => (spanOf(other).end > spanOf(one).end ? other : one));
+  if (own.every((one) => isNeverInForce(company, one))) return [{ kind: 'suspended' }];
   return validity.from === null && validity.to === null ? [] : [{ kind: 'validity', ...validity }];
 };
 
-/** One entry of `people` as a membership. `prefix` is that of the company's group ids. */
+/** One entry of `people`, which is in force at some time, as a membership. `prefix` is that of the company's group ids. */
 export const membershipOf = (
   company: Company,
   entry: Representative,
   { prefix, reservations }: { prefix: string; reservations: Reservation[] },
 ): Membership => {
-  const { afterTerm, afterTermUntil, weight, delegatedBy } = entry;
+  const { weight, delegatedBy } = entry;
+  const { afterTerm, afterTermUntil, revokedAt } = grantTermOf(company, entry);
   const member: Membership = {
     person: documentOf(entry),
-    ...validityOf(entry),
+    ...grantValidityOf(company, entry),
     ...(afterTerm && {
       extension: {
         status: afterTerm === 'stays' ? 'in_force' : 'unconfirmed',
@@ -102,8 +167,8 @@ export const membershipOf = (
     }),
     ...(reservations.length > 0 && { reservations }),
   };
-  // The engine accepts any current term of the delegator, so end the membership when the delegator's next
-  // term starts.
-  const renewed = grantOf(company, entry).next?.from;
-  return renewed === undefined ? member : endingBy(member, startOfDay(renewed));
+  return [revokedAt, renewalOf(company, entry)].reduce(
+    (one, end) => (end ? endingBy(one, end) : one),
+    member,
+  );
 };

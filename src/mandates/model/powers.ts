@@ -31,6 +31,7 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
   const listed = parts.flatMap(({ content, aliases }) =>
     (content.people ?? []).map((entry) => ({
       entry,
+      content,
       id: aliases.get(documentOf(entry)) ?? documentOf(entry),
     })),
   );
@@ -55,9 +56,9 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
       ([document, own]): Signer => ({
         document,
         name: own[0]?.entry.name ?? '',
-        reservations: own.flatMap(({ entry }) => [
+        reservations: own.flatMap(({ entry, content }) => [
           ...(isSingle(entry) || mandatory.has(entry) ? reservationsOf(entry) : []),
-          ...(mandatory.has(entry) ? termAsReservation(entry) : []),
+          ...(mandatory.has(entry) ? termAsReservation(content, entry) : []),
         ]),
         ...(own[0]?.entry.cnpj !== undefined && { company: true as const }),
       }),

@@ -12,6 +12,7 @@ import type { Company, MandateRule, Representative } from './schema.ts';
 
 const now = '2026-06-15T12:00:00Z';
 const yesterday = '2026-06-14';
+const revokedAt = '2026-06-15T12:00:00.000Z';
 const [own, held] = [cnpjNumber(1), cnpjNumber(2)];
 const sometimes = <T>(value: fc.Arbitrary<T>) =>
   fc.oneof({ weight: 3, arbitrary: fc.constant(undefined) }, value);
@@ -90,7 +91,15 @@ const adding =
   (company, _, where) => ({ ...company, rules: [...(company.rules ?? []), { ...where, ...fields }] });
 
 const changes = {
-  revocation: ofGrant({ until: yesterday }),
+  lastDay: ofGrant({ until: yesterday }),
+  revocation: ofGrant({ revokedAt }),
+  revokedInstrument: (company, index, where) => ({
+    ...ofGrant({ instrument: 'sub' })(company, index, where),
+    instruments: [
+      { id: 'main', kind: 'procuracao', revokedAt },
+      { id: 'sub', kind: 'substabelecimento', delegatedFrom: 'main' },
+    ],
+  }),
   ceiling: ofGrant({ upTo: '10.00' }),
   limit: ofGrant({ limits: [{ per: 'month', upTo: '60.00' }] }),
   suspension: ofGrant({ suspended: true }),
@@ -105,6 +114,8 @@ const changes = {
     ),
   }),
 } satisfies Record<string, Change>;
+
+const endings = ['lastDay', 'revocation', 'revokedInstrument'] as const;
 
 const signersOf = (input: QuorumInput): string[][] => {
   const { verdict, coalitions } = decideUnhashed(input);
@@ -130,11 +141,7 @@ const includes = (row: ActKind, { power, amount }: ActKind): boolean =>
 it('a restriction or a revocation lets nobody new sign, unless the rule says so and the preview shows it', () => {
   let shown = 0;
   const records = fc.tuple(companyOf(own, [{ cnpj: held, name: 'H', role: 'sócia' }]), companyOf(held, []));
-  const kinds = fc.constantFrom(
-    'revocation',
-    'revocation',
-    ...(Object.keys(changes) as (keyof typeof changes)[]),
-  );
+  const kinds = fc.constantFrom(...endings, ...(Object.keys(changes) as (keyof typeof changes)[]));
   fc.assert(
     fc.property(
       records,
@@ -160,7 +167,8 @@ it('a restriction or a revocation lets nobody new sign, unless the rule says so 
               (set) => !known.some((one) => one.every((id) => set.includes(id))),
             );
             if (gained.length === 0) continue;
-            expect([kind, mayGain(earlier, later)]).toEqual(['revocation', true]);
+            expect(endings).toContain(kind);
+            expect(mayGain(earlier, later)).toBe(true);
             const rows = impactOf(before, after, openBudget(60_000)).rows.filter((row) =>
               includes(row, actKind),
             );
@@ -169,7 +177,7 @@ it('a restriction or a revocation lets nobody new sign, unless the rule says so 
           }
       },
     ),
-    { seed: 42, numRuns: 120 },
+    { seed: 42, numRuns: 150 },
   );
   expect(shown).toBeGreaterThan(0);
 });

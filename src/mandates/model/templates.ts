@@ -73,7 +73,8 @@ export type TemplateTarget = {
   groupOf: (role: string) => string;
   /** Adds a group that only this rule uses, named after its first role, and returns its id. `isLimited`: the rule adds limits. */
   addGroup: (id: string, of: { roles: string[]; isLimited: boolean }, members: Membership[]) => string;
-  membership: (entry: Representative) => Membership;
+  /** An entry's membership; none if it is never in force. */
+  membership: (entry: Representative) => Membership[];
 };
 
 /** The rules and facts of a template over a company's roles. Ids are the template's own. */
@@ -92,12 +93,14 @@ export const templateRules = (
         ({ person, reservations }) => !reservations && roleId(entryOf(person).role) === role,
       );
       if (isRole) return [id, groupOf(role)];
-      const own = members.map(({ person, reservations = [] }): Membership => {
-        const member = membership(entryOf(person));
+      const own = members.flatMap(({ person, reservations = [] }): Membership[] => {
         const added = reservations.map((one) =>
           one.kind === 'period_limit' ? { ...one, usedCents: null } : one,
         );
-        return { ...member, reservations: [...(member.reservations ?? []), ...added] };
+        return membership(entryOf(person)).map((member) => ({
+          ...member,
+          reservations: [...(member.reservations ?? []), ...added],
+        }));
       });
       const isLimited = members.some(({ reservations }) => reservations);
       return [

@@ -2,6 +2,7 @@ import { namesIn } from '../../quorum/quorum.ts';
 import { sharedScope } from './binding-needs.ts';
 import { compile } from './compile.ts';
 import { roleId, roleStem } from './fields.ts';
+import { chainOf, termOf } from './instruments.ts';
 import { grantsOf, mandatoryPeople } from './members.ts';
 import { type Company, documentOf, type Issue, signersOf } from './schema.ts';
 import { bindTemplate } from './templates.ts';
@@ -15,6 +16,7 @@ export type Warning = Issue & {
     | 'needs_binds'
     | 'clause_binds'
     | 'delegation_undated'
+    | 'delegation_unlinked'
     | 'capital_incomplete';
 };
 
@@ -66,9 +68,16 @@ const unnamedRoles = (company: Company): Warning[] => {
 
 const undatedDelegations = (company: Company): Warning[] =>
   (company.people ?? []).flatMap((entry, index): Warning[] => {
-    if (entry.from !== undefined || grantsOf(company, entry).length < 2) return [];
+    if (termOf(company, entry).from !== undefined || grantsOf(company, entry).length < 2) return [];
     const message = `the delegator has several terms in ${company.name}, so this sub-delegation belongs to the earliest; add "from" to choose`;
     return [{ code: 'delegation_undated', path: ['people', index, 'delegatedBy'], message }];
+  });
+
+const unlinkedDelegations = (company: Company): Warning[] =>
+  (company.people ?? []).flatMap((entry, index): Warning[] => {
+    if (entry.delegatedBy || chainOf(company, entry.instrument)[0]?.kind !== 'substabelecimento') return [];
+    const message = `this substabelecimento in ${company.name} names no delegator, so no grant's limits or revocation bind it; add "delegatedBy"`;
+    return [{ code: 'delegation_unlinked', path: ['people', index, 'instrument'], message }];
   });
 
 const ruleWarnings = (company: Company, now: number): Warning[] => {
@@ -114,5 +123,6 @@ export const companyWarnings = (company: Company, now: Date = new Date()): Warni
   ...unheldRoles(company),
   ...unnamedRoles(company),
   ...undatedDelegations(company),
+  ...unlinkedDelegations(company),
   ...ruleWarnings(company, now.getTime()),
 ];

@@ -20,9 +20,10 @@ it('keeps the restrictions of the latest term in a renewal, unless a cell is emp
 
 it('updates the stored role if a row spells it in another gender', () => {
   const context = { name: 'a.csv', today: '2026-06-01' };
+  const company = { cnpj: '11222333000181', name: 'Aurora', people: [stored] };
   const ended = row({ role: 'Procuradora', until: '2026-05-01' });
-  expect(matchTerms([stored], [ended], context).get(ended)).toBe(stored);
-  expect(matchTerms([stored], [ended, row({})], context).has(ended)).toBe(false);
+  expect(matchTerms(company, [ended], context).get(ended)).toBe(stored);
+  expect(matchTerms(company, [ended, row({})], context).has(ended)).toBe(false);
   expect(entryOf(ended, stored, isNamed)).toEqual({ ...stored, until: '2026-05-01' });
   expect(entryOf(row({}), { ...stored, role: 'procuradora' }, isNamed).role).toBe('procurador');
 });

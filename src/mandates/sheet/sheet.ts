@@ -6,6 +6,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { valueAt } from '../../shared/json-pointer.ts';
 import type { RawEntry } from '../file/read.ts';
+import { grantTermOf } from '../model/members.ts';
 import type { Company, Issue, Path, Representative } from '../model/schema.ts';
 import { namedRoles } from '../model/warnings.ts';
 import { readRecords } from '../store/records.ts';
@@ -15,7 +16,7 @@ import { readSheetRows, type SheetOptions, type SheetRow, type SheetRows } from 
 import { matchTerms, termsOf } from './terms.ts';
 import { isUnreadable } from './values.ts';
 
-export const noticeCodes = ['renamed', 'cleared'] as const;
+export const noticeCodes = ['renamed', 'cleared', 'revoked'] as const;
 
 /** A row that is applied but may be a mistake. */
 export type SheetNotice = { line: number; code: (typeof noticeCodes)[number]; field: Field; message: string };
@@ -30,7 +31,7 @@ export type Sheet = Omit<SheetRows, 'rows'> & {
 
 /**
  * Reads a CSV or XLSX file with one row per representative and role. A row updates the stored entry with its CPF and
- * role (see `matchTerms`); with `replace`, people and terms that have no row are removed.
+ * role (see `matchTerms`); with `replace`, people and terms that have no row are removed, unless they are revoked.
  * @throws UnsettledSheet, FileError
  */
 export const readSheet = async (
@@ -77,7 +78,9 @@ const companyEntry = (
   context: { name: string; today: string; replace: boolean; columns: readonly SheetColumn[] },
 ): { entry: RawEntry; notices: SheetNotice[] } => {
   const before = stored?.people ?? [];
-  const matched = matchTerms(before, rows, context);
+  const company = stored ?? { cnpj, name: '' };
+  const matched = matchTerms(company, rows, context);
+  const isRevoked = (entry: Representative): boolean => grantTermOf(company, entry).revokedAt !== undefined;
   const bases = rows.map((row) => matched.get(row) ?? renewalOf(termsOf(before, rows, row.values)));
   const isNamed = (role: string): boolean => stored !== undefined && namedRoles(stored).includes(role);
   const listed = rows.map((row, index) => entryOf(row, bases[index], isNamed));
@@ -87,7 +90,9 @@ const companyEntry = (
   const updates = new Map(rows.map((row, index) => [matched.get(row), listed[index]]));
   const people: Record<string, unknown>[] = [
     ...before.flatMap<Record<string, unknown>>(
-      (entry) => updates.get(entry) ?? (context.replace && entry.cnpj === undefined ? [] : [entry]),
+      (entry) =>
+        updates.get(entry) ??
+        (context.replace && entry.cnpj === undefined && !isRevoked(entry) ? [] : [entry]),
     ),
     ...listed.filter((_, index) => !matched.has(rows[index] as SheetRow)),
   ];
@@ -102,8 +107,24 @@ const companyEntry = (
   const names = Map.groupBy(before, ({ cpf }): unknown => cpf);
   return {
     entry: { kind: 'companies', value, line, lineOf, explain },
-    notices: rows.flatMap((row, index) => noticesOf(row, bases[index], names.get(row.values.cpf) ?? [])),
+    notices: rows.flatMap((row, index) => [
+      ...noticesOf(row, bases[index], names.get(row.values.cpf) ?? []),
+      ...revocationNotices(row, matched.get(row), termsOf(before, rows, row.values), isRevoked),
+    ]),
   };
+};
+
+const revocationNotices = (
+  { line }: SheetRow,
+  updated: Representative | undefined,
+  terms: readonly Representative[],
+  isRevoked: (entry: Representative) => boolean,
+): SheetNotice[] => {
+  if (!(updated ? [updated] : terms).some(isRevoked)) return [];
+  const message = updated
+    ? 'this term is revoked and stays so; for a new term, give a first day on or after the revocation'
+    : 'this row adds a new term for somebody who was revoked in this role';
+  return [{ line, code: 'revoked', field: 'from', message }];
 };
 
 const limits = { upTo: 'ceiling', until: 'end of the term', reservations: 'reservation' } as const;

@@ -1,16 +1,15 @@
 import { FileError } from '../../platform/files/file-error.ts';
 import { isLocalDate } from '../../shared/local-days.ts';
 import { roleId, roleStem } from '../model/fields.ts';
-import { overlap } from '../model/members.ts';
-import type { Representative } from '../model/schema.ts';
+import { daysOf, type Term } from '../model/instruments.ts';
+import { grantTermOf, overlap } from '../model/members.ts';
+import type { Company, Representative } from '../model/schema.ts';
 
 /** The fields that identify the term in a spreadsheet row. The values have not been validated. */
 export type TermRow = {
   readonly line: number;
   readonly values: { cpf?: unknown; role?: unknown; from?: unknown; until?: unknown };
 };
-
-type Term = Parameters<typeof overlap>[0];
 
 /**
  * The stored terms of a row's person and role. If there are none, those of a role that differs only by gender or number
@@ -38,10 +37,16 @@ export const termsOf = (
  * @throws FileError if a row is still ambiguous
  */
 export const matchTerms = (
-  stored: readonly Representative[],
+  company: Company,
   rows: readonly TermRow[],
   { name, today }: { name: string; today: string },
 ): Map<TermRow, Representative> => {
+  const stored = company.people ?? [];
+  const termOf = (entry: Representative): Term => grantTermOf(company, entry);
+  // A term that was revoked before it began has no days, and its row must not add it again.
+  const isAbout = (entry: Representative, row: Term): boolean =>
+    overlap(daysOf(termOf(entry)), row) ||
+    (row.from !== undefined && [entry.from, termOf(entry).from].includes(row.from));
   const matched = new Map<TermRow, Representative>();
   const taken = new Set<Representative>();
   // The schema refuses an unreadable date, with a better message.
@@ -51,7 +56,7 @@ export const matchTerms = (
     ),
   );
   const candidates = ({ values }: TermRow): Representative[] =>
-    termsOf(stored, rows, values).filter((entry) => !taken.has(entry) && overlap(entry, values as Term));
+    termsOf(stored, rows, values).filter((entry) => !taken.has(entry) && isAbout(entry, values as Term));
   /** Matches the first open row for which `choose` gives exactly one entry. */
   const matchOne = (choose: (row: TermRow) => Representative[], among: readonly TermRow[]): boolean =>
     among.some((row) => {
@@ -68,7 +73,7 @@ export const matchTerms = (
       );
     const uncontestedInForce = (row: TermRow): Representative[] =>
       covers(row.values as Term, today)
-        ? inForce(candidates(row), today).filter((entry) =>
+        ? inForce(candidates(row), today, termOf).filter((entry) =>
             own.every((other) => other === row || !open.has(other) || !candidates(other).includes(entry)),
           )
         : [];
@@ -90,11 +95,16 @@ export const matchTerms = (
 const covers = (term: Term, day: string): boolean => overlap(term, { from: day, until: day });
 
 /** The terms that include the day, or else those that `afterTerm` extends to it. */
-const inForce = (entries: readonly Representative[], day: string): Representative[] => {
-  const regular = entries.filter((entry) => covers(entry, day));
+const inForce = (
+  entries: readonly Representative[],
+  day: string,
+  termOf: (entry: Representative) => Term,
+): Representative[] => {
+  const regular = entries.filter((entry) => covers(daysOf(termOf(entry)), day));
   return regular.length > 0
     ? regular
-    : entries.filter(
-        ({ from, afterTerm, afterTermUntil }) => afterTerm && covers({ from, until: afterTermUntil }, day),
-      );
+    : entries.filter((entry) => {
+        const term = termOf(entry);
+        return term.afterTerm && covers(daysOf({ ...term, until: term.afterTermUntil }), day);
+      });
 };

@@ -1,12 +1,13 @@
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { roleId } from '../model/fields.ts';
-import { overlap } from '../model/members.ts';
-import { type Company, documentOf, type Representative } from '../model/schema.ts';
+import { addDays, daysOf, earliest, type Term, termOf } from '../model/instruments.ts';
+import { grantTermOf, isSameGrant, overlap } from '../model/members.ts';
+import type { Company, Instrument, MandateApproval, MandateRule, Representative } from '../model/schema.ts';
 
 /** A representative, rule or approval. */
-type Item = Pick<Representative, 'from' | 'until' | 'afterTerm' | 'afterTermUntil'> & {
-  id?: string | undefined;
-};
+type Item = Term & Pick<Representative, 'instrument' | 'clause'> & { id?: string | undefined };
+
+/** A list in a later version. `isDated` tells whether an entry that was added since says when it began. */
+type Version<T> = { items: readonly T[]; isDated: (item: Item) => boolean };
 
 /** Predicates that match an entry to the same entry in a later version, most reliable first. */
 type Matchers<T> = readonly ((one: T, other: T) => boolean)[];
@@ -16,10 +17,14 @@ type Tracked<T> = { known: T; latest: T; original?: T; isRemoved?: true };
 
 const withoutDates = <T extends Item>({ from, until, afterTerm, afterTermUntil, ...rest }: T) => rest;
 
-const isSameGrant = (one: Representative, other: Representative): boolean =>
-  documentOf(one) === documentOf(other) && roleId(one.role) === roleId(other.role);
+const withoutCitation = ({ instrument, clause, ...rest }: Item): object => rest;
 
 const sameRepresentative: Matchers<Representative> = [
+  (one, other) =>
+    isSameGrant(one, other) &&
+    one.instrument === other.instrument &&
+    one.from === other.from &&
+    one.until === other.until,
   (one, other) => isSameGrant(one, other) && one.from === other.from && one.until === other.until,
   (one, other) => isSameGrant(one, other) && one.from === other.from,
   (one, other) => isSameGrant(one, other) && overlap(one, other),
@@ -28,12 +33,14 @@ const sameRepresentative: Matchers<Representative> = [
 
 const texts = new WeakMap<Item, string>();
 const textOf = (item: Item): string => {
-  const text = texts.get(item) ?? canonicalJson(withoutDates(item));
+  const text = texts.get(item) ?? canonicalJson(withoutCitation(withoutDates(item)));
   texts.set(item, text);
   return text;
 };
 
 const sameClause: Matchers<Item> = [
+  (one, other) =>
+    one.instrument === other.instrument && one.from === other.from && textOf(one) === textOf(other),
   (one, other) => one.from === other.from && textOf(one) === textOf(other),
   (one, other) => textOf(one) === textOf(other),
   (one, other) => one.id !== undefined && one.id === other.id,
@@ -52,25 +59,36 @@ const redated = <T extends Item>(known: T, later: T): T => {
   } as T;
 };
 
-const follow = <T extends Item>({ known, original }: Tracked<T>, later: T): Tracked<T>[] => {
+/** A revocation holds from its instant, whenever it was entered. One that was on record at the time is never undone. */
+const revoked = <T extends Term>(known: T, original: Term | undefined, later: Term): T => {
+  const { revokedAt: _, ...rest } = known;
+  const revokedAt = earliest(original?.revokedAt, later.revokedAt);
+  return { ...rest, ...(revokedAt && { revokedAt }) } as T;
+};
+
+const follow = <T extends Item>(
+  { known, original }: Tracked<T>,
+  later: T,
+  { isDated }: Version<T>,
+): Tracked<T>[] => {
+  const tracked = (entry: T): Tracked<T>[] => {
+    // An entry that had no instrument takes the dates of the one that it was filed under since.
+    const instrument = entry.instrument ?? later.instrument;
+    const filed = { ...revoked(entry, original, later), ...(instrument && { instrument }) };
+    return [{ known: filed, latest: later, ...(original && { original }) }];
+  };
   if (original && (later.from === undefined || later.from === original.from))
-    return [{ known: redated(original, later), latest: later, original }];
-  if (later.from === undefined) return [];
-  return [
-    {
-      known: later.from === known.from ? redated(known, later) : later,
-      latest: later,
-      ...(original && { original }),
-    },
-  ];
+    return tracked(redated(original, later));
+  if (!isDated(later)) return [];
+  return tracked(later.from === known.from ? redated(known, later) : later);
 };
 
 const advance = <T extends Item>(
   tracked: readonly Tracked<T>[],
-  version: readonly T[],
+  version: Version<T>,
   matchers: Matchers<T>,
 ): Tracked<T>[] => {
-  const unmatched = new Set(version);
+  const unmatched = new Set(version.items);
   const successors = new Map<Tracked<T>, T>();
   // A removed entry must not take the successor of one that is still on record.
   const rounds = [
@@ -87,36 +105,56 @@ const advance = <T extends Item>(
   return [
     ...tracked.flatMap((entry) => {
       const later = successors.get(entry);
-      if (later) return follow(entry, later);
+      if (later) return follow(entry, later, version);
       // A removal has no date, so the entry still held. One that was added and removed since never did.
       return entry.original ? [{ ...entry, isRemoved: true as const }] : [];
     }),
-    ...[...unmatched].flatMap((item) => (item.from === undefined ? [] : [{ known: item, latest: item }])),
+    ...[...unmatched].flatMap((item) => (version.isDated(item) ? [{ known: item, latest: item }] : [])),
   ];
 };
 
 const listAsKnown = <T extends Item>(
   base: readonly T[] | undefined,
-  later: readonly (readonly T[] | undefined)[],
+  later: readonly Version<T>[],
   matchers: Matchers<T>,
 ): T[] =>
   later
     .reduce(
-      (tracked: Tracked<T>[], version) => advance(tracked, version ?? [], matchers),
+      (tracked: Tracked<T>[], version) => advance(tracked, version, matchers),
       (base ?? []).map((item) => ({ known: item, latest: item, original: item })),
     )
     .map(({ known }) => known);
 
-const shifted = (day: string, days: number): string =>
-  new Date(Date.parse(day) + days * 86_400_000).toISOString().slice(0, 10);
+/** Every instrument that any version has, as first stored, with the dates of the last version that has it. */
+const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrument[] =>
+  [
+    ...Map.groupBy(
+      [base, ...later].flatMap(({ instruments = [] }) => instruments),
+      ({ id }) => id,
+    ).values(),
+  ].map((versions) => {
+    const [first, last] = [versions[0], versions.at(-1)] as [Instrument, Instrument];
+    const delegatedFrom = first.delegatedFrom ?? last.delegatedFrom;
+    const original = base.instruments?.includes(first) ? first : undefined;
+    return { ...revoked(redated(first, last), original, last), ...(delegatedFrom && { delegatedFrom }) };
+  });
+
+/** A version's people, each with the revocation that reaches it there, which may come from an entry added since. */
+const withRevocations = (company: Company): Representative[] =>
+  (company.people ?? []).map((entry) => revoked(entry, undefined, grantTermOf(company, entry)));
 
 /** The parts of a term that lie before and after another. */
-const outside = (term: Representative, other: Representative): Representative[] => {
-  if (!isSameGrant(term, other) || !overlap(term, other)) return [term];
+const outside = (
+  company: Pick<Company, 'instruments'>,
+  term: Representative,
+  other: Representative,
+): Representative[] => {
+  const [own, taken] = [daysOf(termOf(company, term)), daysOf(termOf(company, other))];
+  if (!overlap(own, taken)) return [term];
   const { afterTerm, afterTermUntil, ...ended } = term;
   return [
-    ...(other.from && (term.from ?? '') < other.from ? [{ ...ended, until: shifted(other.from, -1) }] : []),
-    ...(other.until && other.until < (term.until ?? '9') ? [{ ...term, from: shifted(other.until, 1) }] : []),
+    ...(taken.from && (own.from ?? '') < taken.from ? [{ ...ended, until: addDays(taken.from, -1) }] : []),
+    ...(taken.until && taken.until < (own.until ?? '9') ? [{ ...term, from: addDays(taken.until, 1) }] : []),
   ];
 };
 
@@ -124,11 +162,16 @@ const outside = (term: Representative, other: Representative): Representative[] 
  * A removed term can overlap one whose dates were moved since, which no mandate may. The earlier entry of the list keeps
  * the shared days, and entries that were stored at the time come first.
  */
-const withoutOverlaps = (people: readonly Representative[]): Representative[] => {
+const withoutOverlaps = (
+  company: Pick<Company, 'instruments'>,
+  people: readonly Representative[],
+): Representative[] => {
   const kept: Representative[] = [];
   for (const entry of people) {
     const same = kept.filter((other) => isSameGrant(entry, other));
-    kept.push(...same.reduce((parts, other) => parts.flatMap((part) => outside(part, other)), [entry]));
+    kept.push(
+      ...same.reduce((parts, other) => parts.flatMap((part) => outside(company, part, other)), [entry]),
+    );
   }
   return kept;
 };
@@ -141,15 +184,30 @@ const withoutOverlaps = (people: readonly Representative[]): Representative[] =>
  */
 export const companyAsKnown = (base: Company, later: readonly Company[]): Company => {
   if (later.length === 0) return base;
-  const each = <K extends keyof Company>(list: K): Company[K][] => later.map((version) => version[list]);
+  const instruments = instrumentsAsKnown(base, later);
+  // An entry that is added to an old instrument, without a date of its own, takes effect when it is stored.
+  const isDatedIn =
+    (version: Company) =>
+    (item: Item): boolean =>
+      item.from !== undefined ||
+      (!base.instruments?.some(({ id }) => id === item.instrument) &&
+        termOf(version, item).from !== undefined);
+  const each = <T>(listOf: (version: Company) => readonly T[] | undefined): Version<T>[] =>
+    later.map((version) => ({ items: listOf(version) ?? [], isDated: isDatedIn(version) }));
+  const people = listAsKnown(withRevocations(base), each(withRevocations), sameRepresentative);
   return {
     ...base,
-    facts: Object.assign({}, ...each('facts'), base.facts),
-    people: withoutOverlaps(listAsKnown(base.people, each('people'), sameRepresentative)),
-    rules: listAsKnown<NonNullable<Company['rules']>[number]>(base.rules, each('rules'), sameClause),
-    approvals: listAsKnown<NonNullable<Company['approvals']>[number]>(
+    ...(instruments.length > 0 && { instruments }),
+    facts: Object.assign({}, ...later.map(({ facts }) => facts), base.facts),
+    people: withoutOverlaps({ instruments }, people),
+    rules: listAsKnown<MandateRule>(
+      base.rules,
+      each(({ rules }) => rules),
+      sameClause,
+    ),
+    approvals: listAsKnown<MandateApproval>(
       base.approvals,
-      each('approvals'),
+      each(({ approvals }) => approvals),
       sameClause,
     ),
   };

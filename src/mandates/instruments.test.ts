@@ -1,0 +1,234 @@
+import { describe, expect, it } from 'vitest';
+import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import type { Db } from '../platform/postgres/pool.ts';
+import { decideUnhashed, parseInput } from '../quorum/quorum.ts';
+import { checkEntry } from './model/check.ts';
+import { mandateOf } from './model/powers.ts';
+import { caseFor, caseOf } from './model/quorum-case.ts';
+import { type Company, companySchema, type Instrument, type Representative } from './model/schema.ts';
+import { companyWarnings } from './model/warnings.ts';
+import { readSheet } from './sheet/sheet.ts';
+import { companyAsKnown } from './store/known-at.ts';
+
+const revokedAt = '2026-06-15T17:00:00.000Z';
+const justBefore = '2026-06-15T16:59:59.999Z';
+const cpfOf = (name: string): string => cpfNumber(name.charCodeAt(0));
+const person = (name: string, role: string, more: Partial<Representative> = {}): Representative => ({
+  cpf: cpfOf(name),
+  name,
+  role,
+  ...more,
+});
+const paper = (id: string, more: Partial<Instrument> = {}): Instrument => ({
+  id,
+  kind: 'procuracao',
+  ...more,
+});
+const company = (people: Representative[], more: Partial<Company> = {}): Company => ({
+  cnpj: cnpjNumber(1),
+  name: 'Aurora',
+  people,
+  rules: [{ power: '*', signers: [{ procurador: 1 }] }],
+  ...more,
+});
+const attorney = (name: string, more: Partial<Representative> = {}) => person(name, 'procurador', more);
+const issuesOf = (record: Company): string[] =>
+  checkEntry('companies', record).issues.map(({ path }) => path.join('.'));
+
+/** Who may sign at an instant, as "A B+C". */
+const signersAt = (content: Company, at: string, ...holdings: Company[]): string => {
+  expect(issuesOf(content)).toEqual([]);
+  const stored = new Map(holdings.map((one) => [one.cnpj, { content: one, version: 1 }]));
+  const mandate = mandateOf({ content, version: 1 }, stored);
+  const nameOf = (id: string): string =>
+    mandate.representatives.find((one) => one.document === id)?.name ?? id;
+  const input = caseFor(caseOf(mandate, at, nameOf), { power: 'any', amountCents: 100, channel: 'any' });
+  expect(parseInput(input)).toMatchObject({ ok: true });
+  const { verdict, coalitions } = decideUnhashed(input);
+  return verdict === 'quorum' ? coalitions.minimal.map((set) => set.join('+')).join(' ') : verdict;
+};
+const around = (content: Company, ...holdings: Company[]): string[] =>
+  [justBefore, revokedAt].map((at) => signersAt(content, at, ...holdings));
+
+describe('a record with instruments', () => {
+  it('refuses a repeated id, an unknown reference and a cycle', () => {
+    const instruments = [
+      paper('a', { delegatedFrom: 'a' }),
+      paper('b', { delegatedFrom: 'x' }),
+      paper('c'),
+      paper('c'),
+    ];
+    expect(issuesOf(company([attorney('A', { instrument: 'y' })], { instruments }))).toEqual([
+      'instruments.0.delegatedFrom',
+      'instruments.1.delegatedFrom',
+      'instruments.3.id',
+      'people.0.instrument',
+    ]);
+  });
+
+  it('normalises an instant, and refuses one without an offset', () => {
+    const revokedOn = (given: string) => company([attorney('A', { revokedAt: given })]);
+    expect(companySchema.parse(revokedOn('2026-06-15T14:00:00-03:00')).people?.[0]?.revokedAt).toBe(
+      revokedAt,
+    );
+    for (const given of ['2026-06-15', '2026-06-15T14:00:00'])
+      expect(issuesOf(revokedOn(given))).toEqual(['people.0.revokedAt']);
+  });
+
+  it('warns of a substabelecimento that names no delegator', () => {
+    const instruments = [paper('s', { kind: 'substabelecimento' })];
+    const warnings = companyWarnings(company([attorney('A', { instrument: 's' })], { instruments }));
+    expect(warnings).toMatchObject([{ code: 'delegation_unlinked' }]);
+  });
+
+  it("keeps an entry within its instrument's days, whatever afterTerm says", () => {
+    const instruments = [paper('p', { from: '2026-01-01', until: '2026-06-14' })];
+    const stays = { instrument: 'p', until: '2026-03-01', afterTerm: 'stays' } as const;
+    const record = company([attorney('A', stays), attorney('B')], { instruments });
+    const days = ['2025-12-31', '2026-06-14', '2026-06-15'];
+    expect(days.map((day) => signersAt(record, `${day}T12:00:00Z`))).toEqual(['B', 'A B', 'B']);
+  });
+});
+
+describe('a revocation', () => {
+  const instruments = [paper('p', { revokedAt }), paper('s', { delegatedFrom: 'p' })];
+  const delegatedBy = { cpf: cpfOf('A') };
+
+  it.each<[string, Representative[]]>([
+    ['a grant', [attorney('A', { revokedAt })]],
+    ['a grant that stays in office', [attorney('A', { revokedAt, until: '2020-01-01', afterTerm: 'stays' })]],
+    ['the grants of an instrument', [attorney('A', { instrument: 'p' })]],
+    ['the grants of a delegated instrument', [attorney('A', { instrument: 's' })]],
+  ])('ends %s and its sub-delegations at the instant', (_, people) => {
+    const record = company([...people, attorney('B'), attorney('S', { delegatedBy })], { instruments });
+    expect(around(record)).toEqual(['A B S', 'B']);
+  });
+
+  it("ends an instrument's rules and approvals", () => {
+    const rules = [{ power: '*', instrument: 'p', signers: [{ procurador: 1 }] }];
+    expect(around(company([attorney('A')], { instruments, rules }))).toEqual(['A', 'no_quorum']);
+    const content = { ...company([]), instruments, approvals: [{ fact: 'conselho', instrument: 's' }] };
+    expect(mandateOf({ content, version: 1 }).approvals).toMatchObject([{ to: revokedAt }]);
+  });
+
+  it('binds a mandatory person until their last role is revoked', () => {
+    const rules = [{ power: '*', signers: [{ mandatory: [cpfOf('A')] }] }];
+    const roles = (more: Partial<Representative>) => [
+      attorney('A', { revokedAt }),
+      person('A', 'sócio', more),
+    ];
+    expect(around(company(roles({ revokedAt }), { rules }))).toEqual(['A', 'no_quorum']);
+    expect(around(company(roles({}), { rules }))).toEqual(['A', 'A']);
+  });
+
+  it('reaches the companies that a holding represents', () => {
+    const holding = company([attorney('A', { instrument: 'p' }), attorney('B')], {
+      cnpj: cnpjNumber(2),
+      instruments,
+    });
+    expect(around(company([{ cnpj: holding.cnpj, name: 'H', role: 'procurador' }]), holding)).toEqual([
+      'A B',
+      'B',
+    ]);
+  });
+
+  it('can come before the first day', () => {
+    const future = { from: '2027-01-01', instrument: 'p' };
+    const rules = [
+      { power: '*', template: 'procurador-com-alcada', with: { porAto: '10.00', porMes: '10.00' } },
+      { power: '*', signers: [{ mandatory: [cpfOf('M')] }] },
+      { power: '*', forbid: true, ...future },
+    ];
+    const people = [
+      attorney('A', future),
+      attorney('B'),
+      attorney('S', { delegatedBy }),
+      person('M', 'sócio', future),
+    ];
+    expect(signersAt(company(people, { instruments, rules }), '2027-06-01T12:00:00Z')).toBe('B');
+  });
+
+  it('allows a new term from the same day, which revives no sub-delegation', () => {
+    const people = [
+      attorney('A', { from: '2026-06-15', instrument: 'p' }),
+      attorney('A', { from: '2026-06-15' }),
+      attorney('S', { delegatedBy }),
+      attorney('T', { delegatedBy, from: '2026-06-15', instrument: 's' }),
+      attorney('U', { delegatedBy, from: '2026-06-15' }),
+    ];
+    expect(around(company(people, { instruments }))).toEqual(['A S T U', 'A U']);
+    expect(issuesOf(company([attorney('A', { revokedAt }), attorney('A', { from: '2026-06-14' })]))).toEqual([
+      'people.1',
+    ]);
+  });
+
+  it("keeps a revoked partner's quotas in the capital, and counts a successor's once", () => {
+    const rules = [{ power: '*', signers: [{ sócio: { weight: 'majority' as const } }] }];
+    const partners = [person('A', 'sócio', { weight: 60, revokedAt }), person('B', 'sócio', { weight: 40 })];
+    expect(signersAt(company(partners, { rules }), revokedAt)).toBe('no_quorum');
+    const successor = person('C', 'sócio', { weight: 60, from: '2026-06-15' });
+    expect(signersAt(company([...partners, successor], { rules }), revokedAt)).toBe('C');
+  });
+});
+
+describe('a past instant as known now', () => {
+  const B = attorney('B');
+  const plain = company([attorney('A'), B]);
+  const filed = (more: Partial<Instrument>) =>
+    company([attorney('A', { instrument: 'p' }), B], { instruments: [paper('p', more)] });
+  const revoked = company([attorney('A', { revokedAt }), B]);
+
+  it.each<[string, Company, ...Company[]]>([
+    ['of a grant', plain, revoked],
+    ['of an instrument', filed({}), filed({ revokedAt })],
+    ['of an instrument that was entered since', plain, filed({ revokedAt })],
+    ['whose entry was removed since', plain, revoked, company([B])],
+    ['that was on record and was undone since', revoked, plain],
+    ['of an instrument that was on record and was undone since', filed({ revokedAt }), filed({})],
+  ])('applies a revocation %s', (_, base, ...later) => {
+    expect(around(companyAsKnown(base, later))).toEqual(['A B', 'B']);
+  });
+
+  it('ignores a revocation that was both entered and undone since', () => {
+    expect(around(companyAsKnown(filed({}), [filed({ revokedAt }), filed({})]))).toEqual(['A B', 'A B']);
+  });
+
+  it('keeps a new term beside the revoked one', () => {
+    const renewed = company([attorney('A', { revokedAt }), B, attorney('A', { from: '2026-06-17' })]);
+    const known = companyAsKnown(plain, [renewed]);
+    expect([revokedAt, '2026-06-18T00:00:00Z'].map((at) => signersAt(known, at))).toEqual(['B', 'A B']);
+  });
+
+  it('dates an added entry by a new instrument, but not by an old one', () => {
+    const dated = filed({ from: '2020-01-01' });
+    expect(signersAt(companyAsKnown(company([B]), [dated]), revokedAt)).toBe('A B');
+    expect(signersAt(companyAsKnown({ ...dated, people: [B] }, [dated]), revokedAt)).toBe('B');
+  });
+});
+
+describe('a spreadsheet', () => {
+  const A = attorney('A', { from: '2026-01-01', instrument: 'p', clause: '1ª', upTo: '5.00' });
+  const stored = company([A], { instruments: [paper('p', { revokedAt })] });
+  const imported = async (name: string, from: string) => {
+    const db = { query: async () => ({ rows: [{ n: 1, versao: 1, conteudo: JSON.stringify(stored) }] }) };
+    const bytes = Buffer.from(
+      `cnpj,cpf,nome,cargo,desde\n${stored.cnpj},${cpfOf(name)},${name},procurador,${from}`,
+    );
+    const { entries, notices } = await readSheet(
+      db as unknown as Db,
+      { name: 'a.csv', bytes },
+      { replace: true },
+    );
+    return [entries[0]?.value, notices.map(({ code }) => code)];
+  };
+
+  it('neither revives nor drops a revoked term', async () => {
+    expect(await imported('A', '2026-01-01')).toEqual([stored, ['revoked']]);
+    expect(await imported('B', '')).toEqual([{ ...stored, people: [A, attorney('B')] }, []]);
+  });
+
+  it('adds a term that begins after the revocation, with a warning', async () => {
+    const people = [A, attorney('A', { from: '2026-07-01', upTo: '5.00' })];
+    expect(await imported('A', '2026-07-01')).toEqual([{ ...stored, people }, ['revoked']]);
+  });
+});
