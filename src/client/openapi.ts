@@ -2085,6 +2085,13 @@ export type MandateRecords = {
   companies?: MandateCompany[];
 };
 
+export type MandateTemplate = {
+  id: string;
+  clause: string;
+  parameters: { name: string; kind: 'people' | 'cents' | 'count' | 'powers'; label: string }[];
+  facts: { id: string; text: string }[];
+};
+
 export type ReviewCeiling = {
   reviewId: string;
   orderKey: string;
@@ -2943,6 +2950,11 @@ export type Api = {
         }[];
       };
     };
+  };
+  'GET /v1/mandates/templates': { answer: { items: MandateTemplate[] } };
+  'POST /v1/mandates/changes/signing': {
+    body: { company: MandateCompany };
+    answer: { names: Record<string, string>; signing: SigningRow[]; isWhole: boolean };
   };
   'GET /v1/mandates/changes/{changeId}': { answer: MandateChange };
   'POST /v1/mandates/changes/{changeId}/approve': { body: { digest: string }; answer: MandateChangeSummary };

@@ -12,7 +12,7 @@ export const Dialog = ({
   ...modal
 }: { title: string; actions: ReactNode; children: ReactNode } & Pick<
   ModalProps,
-  'opened' | 'onClose' | 'closeOnEscape' | 'closeOnClickOutside'
+  'opened' | 'size' | 'onClose' | 'closeOnEscape' | 'closeOnClickOutside'
 >) => (
   <Modal {...modal} withCloseButton={false} attributes={{ content: { 'aria-label': title } }}>
     <h2 className="dialog-title">{title}</h2>

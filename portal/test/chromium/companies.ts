@@ -7,6 +7,11 @@ import { as, button, go, heading, inaccessible, link, page, verdict } from './fi
 const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: pdfOf(name) });
 const box = (name: string) => page.getByRole('group', { name, exact: true });
 
+const bySeats = async (rule: string, role: string): Promise<void> => {
+  await box(rule).getByLabel('O que a cláusula diz').selectOption('Montar com cargos e quantidades');
+  await box(rule).getByLabel('Do cargo').selectOption(role);
+};
+
 const propose = async (): Promise<string> => {
   await page.getByLabel('Motivo').fill('Contrato social de 10/11.');
   await button('Enviar para aprovação').click();
@@ -28,14 +33,18 @@ export const companyTests = (): void => {
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(1));
     await box('Representante 1').getByLabel('Nome').fill('Helena Prado');
     await box('Representante 1').getByLabel('CPF').fill('123');
-    await box('Representante 1').getByLabel('Cargo').fill('diretor');
+    await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
+    await bySeats('Regra 1', 'diretor');
     await box('Regra 1').getByLabel('Até o valor').fill('50.000');
     await page.getByLabel('Motivo').fill('Contrato social.');
     await button('Enviar para aprovação').click();
     await box('Representante 1').getByText('Informe um CPF válido').waitFor();
     await box('Representante 1').getByLabel('CPF').fill(cpfNumber(1));
-    await page.locator('input[type=file]').setInputFiles(pdf('contrato.pdf'));
-    await page.getByLabel('Documento que comprova').waitFor();
+    await box('Instrumento 1').locator('input[type=file]').setInputFiles(pdf('contrato.pdf'));
+    await link('contrato.pdf').waitFor();
+    await box('Regra 1')
+      .getByRole('row', { name: /Helena Prado, isoladamente/ })
+      .waitFor();
     await verdict('Helena Prado ganha poder de assinar').waitFor();
     expect(await inaccessible()).toEqual([]);
     const change = await propose();
@@ -61,13 +70,14 @@ export const companyTests = (): void => {
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(7));
     await box('Representante 1').getByLabel('Nome').fill('Otávio Lins');
     await box('Representante 1').getByLabel('CPF').fill(cpfNumber(7));
-    await box('Representante 1').getByLabel('Cargo').fill('diretor');
+    await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
     await box('Representante 1').getByLabel('Até').fill('31/01/2020');
-    expect(await box('Representante 1').getByLabel('Depois dessa data').inputValue()).toBe('leaves');
+    expect(await box('Representante 1').getByLabel('Depois dessa data').inputValue()).toBe('');
     await box('Representante 1').getByLabel('Depois dessa data').selectOption('Segue no cargo');
+    await bySeats('Regra 1', 'diretor');
     await verdict('Otávio Lins ganha poder de assinar').waitFor();
     await button('Regra').click();
-    await box('Regra 2').getByLabel('A regra').selectOption('Pede um revisor');
+    await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('review');
     await box('Regra 2').getByLabel('Texto da cláusula').fill('Empréstimos dependem dos sócios.');
     await page.getByText('Regra 2: Esta regra manda as ordens para revisão, mesmo as que').waitFor();
     expect(await inaccessible()).toEqual([]);

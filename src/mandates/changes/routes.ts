@@ -31,6 +31,7 @@ import {
   readChange,
   rejectChange,
 } from './changes.ts';
+import { addDraftRoutes } from './drafts.ts';
 import { previewRecords } from './preview.ts';
 import { checkProposal, invalid } from './proposal.ts';
 
@@ -58,6 +59,7 @@ const read = <Schema extends z.ZodType>(schema: Schema, body: unknown): z.output
 /** Proposing, previewing and deciding changes. */
 export const addChangeRoutes = (app: App, deps: ChangeDeps): void => {
   addProposing(app, deps);
+  addDraftRoutes(app, deps);
   addListing(app, deps);
   addDeciding(app, deps);
 };

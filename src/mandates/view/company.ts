@@ -104,7 +104,7 @@ export const clientDocuments = (
     .map((document) => (document.byClient ? document : { ...document, uploadedBy: null }));
 };
 
-const overviewOf = async (
+export const overviewOf = async (
   own: Versioned,
   holdings: ReadonlyMap<string, Versioned>,
   at: Date,

@@ -1,24 +1,38 @@
 import { Button } from '@mantine/core';
-import { useDebouncedValue } from '@mantine/hooks';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
-import { useState } from 'react';
-import type { CompanyMandate, MandateCompany, MandateDocument } from '../../../../src/client/openapi.ts';
+import { useMemo, useState } from 'react';
+import type { CompanyMandate, MandateCompany, MandateTemplate } from '../../../../src/client/openapi.ts';
+import type { ApiProblem } from '../../api/problem.ts';
+import { document } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
-import { useUpload } from '../../parts/documents.tsx';
-import { AreaField, fieldsOf, SelectField, SwitchField, TextField, Violations } from '../../parts/field.tsx';
+import { AreaField, Violations } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { Page, Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
+import { Section } from '../../parts/section.tsx';
 import { useDraft } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
+import {
+  choicesOf,
+  formOf,
+  newForm,
+  ownFields,
+  recordOf,
+  recordPointer,
+  shownViolations,
+  tablesOf,
+} from './editor/company-form.ts';
+import { DocumentField, EditingContext, useEditing } from './editor/controls.tsx';
+import { DocumentView } from './editor/document-view.tsx';
+import { DraftImpact, DraftSigning } from './editor/draft-signing.tsx';
+import { InstrumentBoxes } from './editor/instrument-boxes.tsx';
+import { useOffered } from './editor/offered.ts';
+import { MoreFields, RowFields } from './editor/row-box.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
 import { namesWith } from './mandate-words.ts';
-import { Impact } from './preview.tsx';
-import { ApprovalFields, PeopleFields, RuleFields, recordPointer } from './record-fields.tsx';
-import { formOf, type RecordForm, recordOf } from './record-form.ts';
 import './companies.css';
 
 /** Proposes a new company, or a change to a stored one. */
@@ -28,133 +42,147 @@ export const EditCompanyPage = () => {
     path: { cnpj: cnpj ?? '' },
     when: cnpj !== undefined,
   });
-  if (cnpj === undefined) return <Editor />;
-  if (answer.data) return <Editor key={`${cnpj} ${answer.data.version}`} view={answer.data} />;
+  const templates = useApiQuery('GET /v1/mandates/templates');
+  const view = answer.data;
+  if (templates.data && (view || cnpj === undefined))
+    return <Editor key={`${cnpj} ${view?.version}`} view={view} templates={templates.data.items} />;
   return (
-    <Page title="Propor alteração" above={companiesLink}>
-      <QueryResult to={answer} waiting="Carregando a empresa">
-        {() => null}
+    <Page title={cnpj ? 'Propor alteração' : 'Nova empresa'} above={companiesLink}>
+      <QueryResult to={templates} waiting="Carregando as cláusulas">
+        {() => (
+          <QueryResult to={answer} waiting="Carregando a empresa">
+            {() => null}
+          </QueryResult>
+        )}
       </QueryResult>
     </Page>
   );
 };
 
-const Editor = ({ view }: { view?: CompanyMandate }) => {
-  const { call, may } = useDesk();
+type Props = { view: CompanyMandate | undefined; templates: readonly MandateTemplate[] };
+
+const useProposal = ({ view, templates }: Props) => {
+  const { call } = useDesk();
   const navigate = useNavigate();
   const { cnpj } = useSearch({ strict: false });
-  const draft = useDraft(`empresa ${view?.record.cnpj} ${view?.version}`, () =>
-    formOf(view?.record ?? { cnpj }, view?.version ?? 0),
-  );
-  const form = draft.state;
-  const change = (part: Partial<RecordForm>): void => draft.setState({ ...form, ...part });
-  const record = recordOf(form);
+  const tables = useMemo(() => tablesOf(templates), [templates]);
+  const { state, setState, forget } = useDraft(`cadastro ${view?.record.cnpj} ${view?.version}`, () => ({
+    form: view ? formOf(tables, view.record) : newForm(tables, cnpj),
+    reason: '',
+    proof: '',
+  }));
+  const record = recordOf(tables, state.form);
   const send = useChange(async () => {
-    const document = form.document ? `sha256:${form.document}` : undefined;
     const body = {
       records: { companies: [record] },
-      basedOn: { [record.cnpj]: form.version },
-      reason: form.reason,
-      document,
+      basedOn: { [record.cnpj]: view?.version ?? 0 },
+      reason: state.reason,
+      document: state.proof || addedFile(view?.record, record),
     };
     const { id } = await call('POST /v1/mandates/changes', { body });
-    draft.forget();
+    forget();
     await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
   });
-  const domains = useApiQuery('GET /v1/domains', { when: may('orders:read') });
-  const powers = (domains.data?.powers ?? []).map(({ key, name }) => ({ value: key, name }));
-  const facts = new Map([
-    ...form.rules.map(({ needs }) => [needs.trim(), needs.trim()] as const),
-    ...(view?.facts ?? []).map(({ id, text }) => [id, text] as const),
-  ]);
-  const names = namesWith({ ...Object.fromEntries(facts), ...view?.names }, record);
-  const field = fieldsOf(form, change, recordPointer);
+  const change = (part: Partial<typeof state>): void => setState({ ...state, ...part });
+  return { ...state, tables, record, send, change };
+};
+
+/** The first instrument's file that the stored record does not have yet. */
+const addedFile = (before: MandateCompany | undefined, { instruments = [] }: MandateCompany) =>
+  instruments.find(
+    (one) => one.document && !before?.instruments?.some((old) => old.document === one.document),
+  )?.document;
+
+const Editor = ({ view, templates }: Props) => {
+  const { form, reason, proof, tables, record, send, change } = useProposal({ view, templates });
+  const { upload, ...offered } = useOffered(record.cnpj, view?.documents ?? [], templates);
+  const [shown, show] = useState(record.instruments?.find((one) => one.document)?.document);
+  const choices = choicesOf(record, offered);
+  const facts = Object.fromEntries(choices.facts.map(({ value, name }) => [value, name]));
+  const violations = useMemo(() => shownViolations(send.problem?.violations), [send.problem]);
+  const own = {
+    fields: ownFields.filter(({ name }) => !view || name !== 'cnpj'),
+    row: form,
+    place: recordPointer,
+    onChange: (changed: typeof form) => change({ form: changed }),
+  };
   return (
-    <Violations value={send.problem?.violations ?? []}>
-      <Form send={send.run} className="panel-form">
-        <Page
-          title={view ? 'Propor alteração' : 'Nova empresa'}
-          above={view ? <CompanyLink {...view.record} /> : companiesLink}
-          panel={
-            <Proposal
+    <EditingContext value={{ choices, upload, show }}>
+      <Violations value={violations}>
+        <Form send={send.run} className="panel-form">
+          <Page
+            title={view ? 'Propor alteração' : 'Nova empresa'}
+            above={view ? <CompanyLink {...view.record} /> : companiesLink}
+            about={view && document(record.cnpj)}
+            actions={<MoreFields {...own} of="Empresa" />}
+            panel={<Proposal record={record} shown={shown} busy={send.busy} />}
+          >
+            <Refusal problem={send.problem} violations={violations} isNew={!view} />
+            <RowFields {...own} />
+            <InstrumentBoxes
+              tables={tables}
               form={form}
-              change={change}
               record={record}
-              documents={view?.documents ?? []}
-              busy={send.busy}
+              names={namesWith({ ...facts, ...view?.names }, record)}
+              onChange={own.onChange}
             />
-          }
-        >
-          {send.problem?.type === 'conflict' ? (
-            <Notice tone="bad" title="A proposta não foi enviada">
-              <p>
-                {view
-                  ? 'Nada foi alterado, ou o cadastro mudou enquanto você editava.'
-                  : 'Esta empresa já está cadastrada.'}
-              </p>
-            </Notice>
-          ) : (
-            <FormErrors problem={send.problem} />
-          )}
-          <div className="columns">
-            <TextField label="Razão social" required {...field('name')} />
-            {view ? (
-              <SwitchField
-                label="Cadastro ativo"
-                checked={form.isActive}
-                onChange={(isActive) => change({ isActive })}
-              />
-            ) : (
-              <TextField label="CNPJ" required {...field('cnpj')} />
-            )}
-          </div>
-          <PeopleFields form={form} change={change} names={names} />
-          <RuleFields form={form} change={change} names={names} powers={powers} />
-          <ApprovalFields
-            form={form}
-            change={change}
-            facts={[...facts].filter(([value]) => value).map(([value, name]) => ({ value, name }))}
-          />
-        </Page>
-      </Form>
-    </Violations>
+            <Section title="Para quem aprova">
+              <div className="stack">
+                <AreaField
+                  label="Motivo"
+                  pointer="/reason"
+                  required
+                  maxLength={4_000}
+                  value={reason}
+                  onChange={(value) => change({ reason: value })}
+                />
+                <DocumentField
+                  label="Documento que comprova"
+                  pointer="/document"
+                  required={false}
+                  value={proof || (addedFile(view?.record, record) ?? '')}
+                  onChange={(value) => change({ proof: value })}
+                />
+              </div>
+            </Section>
+          </Page>
+        </Form>
+      </Violations>
+    </EditingContext>
   );
 };
 
+const Refusal = ({
+  problem,
+  violations,
+  isNew,
+}: {
+  problem: ApiProblem | undefined;
+  violations: ApiProblem['violations'];
+  isNew: boolean;
+}) =>
+  problem?.type === 'conflict' ? (
+    <Notice tone="bad" title="A proposta não foi enviada">
+      <p>
+        {isNew
+          ? 'Esta empresa já está cadastrada.'
+          : 'Nada foi alterado, ou o cadastro mudou enquanto você editava.'}
+      </p>
+    </Notice>
+  ) : (
+    <FormErrors problem={problem} violations={violations} />
+  );
+
 const Proposal = ({
-  form,
-  change,
   record,
-  documents,
+  shown,
   busy,
 }: {
-  form: RecordForm;
-  change: (part: Partial<RecordForm>) => void;
   record: MandateCompany;
-  documents: readonly MandateDocument[];
+  shown: string | undefined;
   busy: boolean;
 }) => {
-  const { call } = useDesk();
-  const [settled] = useDebouncedValue(JSON.stringify(record), 500);
-  const { data, error } = useApiQuery('POST /v1/mandates/changes/preview', {
-    body: { records: { companies: [JSON.parse(settled)] } },
-    keep: true,
-    when: record.cnpj.length === 14,
-  });
-  const [uploaded, setUploaded] = useState<MandateDocument>();
-  const upload = useUpload('Anexar documento', async (file) => {
-    const stored = await call('POST /v1/mandates/companies/{cnpj}/documents', {
-      path: { cnpj: record.cnpj },
-      query: { name: file.name },
-      body: file,
-    });
-    setUploaded(stored);
-    change({ document: stored.sha256 });
-  });
-  const options = new Map(
-    [...documents, ...(uploaded ? [uploaded] : [])].map(({ sha256, name }) => [sha256, name]),
-  );
-  const [preview] = data?.records ?? [];
+  const { documents } = useEditing().choices;
   return (
     <Panel
       label="Proposta"
@@ -167,37 +195,19 @@ const Proposal = ({
         </div>
       }
     >
-      <div role="status" className="stack">
-        {preview && !error ? (
-          <Impact preview={preview} word="Com esta alteração" />
-        ) : (
-          <p className="soft">
-            {data && !error
-              ? 'Nada foi alterado ainda.'
-              : 'Preencha os campos para ver quem ganha e quem perde poder de assinar.'}
-          </p>
-        )}
-      </div>
-      <AreaField
-        label="Motivo"
-        pointer="/reason"
-        required
-        maxLength={4_000}
-        value={form.reason}
-        onChange={(reason) => change({ reason })}
-      />
-      {options.size > 0 && (
-        <SelectField
-          label="Documento que comprova"
-          pointer="/document"
-          empty="Nenhum"
-          options={[...options].map(([value, name]) => ({ value, name }))}
-          value={form.document}
-          onChange={(document) => change({ document })}
+      {shown && (
+        <DocumentView
+          key={shown}
+          cnpj={record.cnpj}
+          reference={shown}
+          name={documents.find(({ value }) => value === shown)?.name ?? 'Arquivo anexado'}
         />
       )}
-      {record.cnpj.length === 14 && <div>{upload.button}</div>}
-      {upload.problem}
+      <DraftImpact record={record}>
+        <Section title="Quem poderia assinar hoje">
+          <DraftSigning company={record} label="Quem assina pelo cadastro proposto" />
+        </Section>
+      </DraftImpact>
     </Panel>
   );
 };

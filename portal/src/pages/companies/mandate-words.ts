@@ -2,11 +2,12 @@ import type {
   CompanyMandate,
   MandateApproval,
   MandateCompany,
+  MandateInstrument,
   MandateRepresentative,
   MandateRule,
   SigningRow,
 } from '../../../../src/client/openapi.ts';
-import { count, date, document, money } from '../../format.ts';
+import { count, date, day, document, money, time } from '../../format.ts';
 import { upperFirst } from '../../words/words.ts';
 
 /**
@@ -24,9 +25,41 @@ const given = (parts: readonly (string | false | undefined)[]): string[] =>
   parts.filter((part) => typeof part === 'string');
 const cited = (reference: string | undefined) => reference && `documento ${reference.slice(7, 15)}`;
 
-/** Adds the names of a company's people, keyed by CPF or CNPJ, to `names`. */
-export const namesWith = (names: Names, { people = [] }: Pick<MandateCompany, 'people'>): Names => ({
+export const instrumentKinds: Readonly<Record<MandateInstrument['kind'], string>> = {
+  contrato_social: 'Contrato social',
+  estatuto: 'Estatuto',
+  ata: 'Ata',
+  procuracao: 'Procuração',
+  substabelecimento: 'Substabelecimento',
+  outro: 'Outro documento',
+};
+
+/** An instrument's title, or its kind and date. One that is being typed may have no kind yet. */
+export const instrumentName = ({ kind, title, issued }: Partial<MandateInstrument>): string =>
+  title ?? `${kind ? instrumentKinds[kind] : 'Instrumento'}${issued ? ` de ${date(issued)}` : ''}`;
+
+/** An instrument's id could equal the key of a power or a fact, so its name has a key of its own. */
+const instrumentKey = (id: string): string => `instrument ${id}`;
+const instrumentOf = (id: string, names: Names): string => names[instrumentKey(id)] ?? `instrumento ${id}`;
+
+/** The instrument and clause that an entry comes from. */
+export const citationWords = (
+  { instrument, clause }: { instrument?: string; clause?: string },
+  names: Names,
+): string | undefined =>
+  given([instrument && instrumentOf(instrument, names), clause && `cláusula ${clause}`]).join(', ') ||
+  undefined;
+
+export const revocationWords = (revokedAt: string | undefined): string | undefined =>
+  revokedAt && `revogada em ${day(revokedAt)} às ${time(revokedAt)}`;
+
+/** Adds the names of a company's people, keyed by CPF or CNPJ, and of its instruments to `names`. */
+export const namesWith = (
+  names: Names,
+  { people = [], instruments = [] }: Pick<MandateCompany, 'people' | 'instruments'>,
+): Names => ({
   ...names,
+  ...Object.fromEntries(instruments.map((one) => [instrumentKey(one.id), instrumentName(one)])),
   ...Object.fromEntries(people.map(({ cpf, cnpj, name }) => [cpf ?? cnpj, name])),
 });
 
@@ -38,7 +71,7 @@ export const termWords = ({ from, until }: { from?: string; until?: string }): s
   return (from && `desde ${date(from)}`) ?? (until && `até ${date(until)}`);
 };
 
-const periods = {
+export const periods = {
   act: 'ato',
   day: 'dia',
   week: 'semana',
@@ -96,6 +129,9 @@ export const personWords = (entry: MandateRepresentative, names: Names): string 
     ...limitWords(entry, names),
     entry.email,
     entry.phone,
+    revocationWords(entry.revokedAt),
+    citationWords(entry, names),
+    entry.text && `“${entry.text}”`,
     cited(entry.document),
   ]).join(' · ');
 
@@ -113,17 +149,21 @@ type Alternative = {
 const isCount = (value: unknown): boolean =>
   typeof value === 'number' || value === 'all' || value === 'majority';
 
-/** Whether an alternative is only a number of people per role. */
-export const isPlain = (alternative: object): boolean => Object.values(alternative).every(isCount);
+const longMembers = [
+  'roles',
+  'mandatory',
+  'mandatoryCounts',
+  'notTogether',
+  'excludesRequester',
+  'counting',
+  'needs',
+];
 
-const longForm = (alternative: object): Alternative =>
-  Object.values(alternative).every(
-    (value) =>
-      isCount(value) ||
-      (typeof value === 'object' && isCount(value?.weight) && Object.keys(value).length === 1),
-  )
-    ? { roles: alternative as Record<string, Count> }
-    : alternative;
+/** An alternative in its long form. The short one, `{ diretor: 2 }`, is told apart as the API does. */
+export const longForm = (alternative: object): Alternative =>
+  Object.entries(alternative).some(([member, value]) => longMembers.includes(member) && !isCount(value))
+    ? alternative
+    : { roles: alternative as Record<string, Count> };
 
 const countWords = (role: string, wanted: Count): string => {
   if (typeof wanted === 'object') {
@@ -192,6 +232,7 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
   return given([
     `${upperFirst(scope.join(', '))}: ${effect}.`,
     text && `“${text}”`,
+    citationWords(rule, names) && `(${citationWords(rule, names)})`,
     rule.document && `(${cited(rule.document)})`,
   ]).join(' ');
 };
@@ -204,7 +245,19 @@ export const approvalWords = (approval: MandateApproval, names: Names): string =
     ...scopeWords(approval, names),
     approval.contract && `contrato ${approval.contract}`,
     approval.text,
+    citationWords(approval, names),
     cited(approval.document),
+  ]).join(' · ');
+
+export const instrumentWords = (one: MandateInstrument, names: Names): string =>
+  given([
+    `${instrumentName({ ...one, title: undefined })} (${one.id})`,
+    one.title,
+    termWords(one) ?? 'sem prazo',
+    one.registry,
+    one.delegatedFrom && `deriva de ${instrumentOf(one.delegatedFrom, names)}`,
+    revocationWords(one.revokedAt),
+    cited(one.document),
   ]).join(' · ');
 
 const fieldNames: Names = {
@@ -225,6 +278,7 @@ const valueWords = (value: unknown): string => {
 
 /** Describes the old or the new value of a changed item. */
 export const itemWords = (section: string | null, item: Record<string, unknown>, names: Names): string => {
+  if (section === 'instruments') return instrumentWords(item as MandateInstrument, names);
   if (section === 'people') return personWords(item as MandateRepresentative, names);
   if (section === 'rules') return ruleWords(item as MandateRule, names);
   if (section === 'approvals') return approvalWords(item as MandateApproval, names);

@@ -1,0 +1,210 @@
+import { Button } from '@mantine/core';
+import { useNavigate } from '@tanstack/react-router';
+import { type ReactNode, useId, useMemo, useState } from 'react';
+import type {
+  CompanyMandate,
+  MandateCompany,
+  MandateInstrument,
+  MandateRepresentative,
+} from '../../../../../src/client/openapi.ts';
+import { isoDay } from '../../../format.ts';
+import { useChange } from '../../../parts/action.ts';
+import { Dialog } from '../../../parts/dialog.tsx';
+import { AreaField, SwitchField, TextField, Violations } from '../../../parts/field.tsx';
+import { Form } from '../../../parts/form.tsx';
+import { FormErrors } from '../../../parts/form-errors.tsx';
+import { Notice } from '../../../parts/notice.tsx';
+import { useDesk } from '../../../session/session.tsx';
+import { approvalWords, instrumentName, namesWith, ruleWords } from '../mandate-words.ts';
+import { choicesOf, freeInstrumentId, recordPointer, shownViolations } from './company-form.ts';
+import { DocumentField, EditingContext } from './controls.tsx';
+import { DraftImpact } from './draft-signing.tsx';
+import { instrumentFields, personFields } from './entry-fields.ts';
+import { useOffered } from './offered.ts';
+import { endedWith, replaced, revoked, successorOf, type Target } from './revocation.ts';
+import { MoreFields, RowFields } from './row-box.tsx';
+import { itemOf, newRow, openRow, withValue } from './rows.ts';
+
+type Props = { view: CompanyMandate; target: Target };
+type DialogProps = Props & { onClose: () => void };
+
+const nameOf = ({ view: { record }, target: { list, index } }: Props): string => {
+  if (list === 'instruments') return instrumentName(record.instruments?.[index] ?? {});
+  const { name, role } = record.people?.[index] ?? {};
+  return `${name} (${role})`;
+};
+
+/** The buttons that propose to revoke an instrument or a grant, or to replace a representative. */
+export const EntryActions = (props: Props) => {
+  const [action, setAction] = useState<string>();
+  const onClose = (): void => setAction(undefined);
+  return (
+    <div className="entry-actions">
+      {(props.target.list === 'people' ? ['Substituir', 'Revogar'] : ['Revogar']).map((word) => (
+        <Button
+          key={word}
+          variant="subtle"
+          size="compact-xs"
+          aria-label={`${word} ${nameOf(props)}`}
+          onClick={() => setAction(word)}
+        >
+          {word}
+        </Button>
+      ))}
+      {action === 'Revogar' && <Revoke {...props} onClose={onClose} />}
+      {action === 'Substituir' && <Replace {...props} onClose={onClose} />}
+    </div>
+  );
+};
+
+const Revoke = (props: DialogProps) => {
+  const { view, target } = props;
+  const [at, setAt] = useState(() => new Date().toISOString());
+  return (
+    <Proposal {...props} title={`Revogar ${nameOf(props)}`} record={revoked(view.record, target, at)}>
+      <TextField
+        label="Revogada em"
+        type="instant"
+        required
+        hint="Horário de Brasília. Pode ser no passado ou no futuro."
+        pointer={`${recordPointer}/${target.list}/${target.index}/revokedAt`}
+        value={at}
+        onChange={setAt}
+      />
+    </Proposal>
+  );
+};
+
+const successorFields = personFields
+  .filter(({ name }) => name !== 'revokedAt')
+  .map((field) => {
+    if (field.name === 'from') return { ...field, label: 'Assume em', required: true };
+    return field.name === 'instrument' ? { ...field, isImplied: false } : field;
+  });
+
+const Replace = (props: DialogProps) => {
+  const { record } = props.view;
+  const { index } = props.target;
+  const { people = [], instruments = [] } = record;
+  const [now] = useState(() => new Date());
+  const [person, setPerson] = useState(() => {
+    const offered = successorOf(record, people[index] as MandateRepresentative, isoDay(now));
+    return withValue({ ...openRow(successorFields, offered), stored: undefined }, 'name', '');
+  });
+  const [isNew, setNew] = useState(false);
+  const [source, setSource] = useState(() =>
+    newRow(instrumentFields, 1, { id: freeInstrumentId(instruments.map(({ id }) => id)), kind: 'ata' }),
+  );
+  const fields = successorFields.filter(({ name }) => !isNew || name !== 'instrument');
+  const own = { fields, row: person, place: `${recordPointer}/people/${people.length}`, onChange: setPerson };
+  const next = replaced(record, index, {
+    successor: itemOf(fields, person) as MandateRepresentative,
+    instrument: isNew ? (itemOf(instrumentFields, source) as MandateInstrument) : undefined,
+    now,
+  });
+  return (
+    <Proposal {...props} title={`Substituir ${nameOf(props)}`} record={next}>
+      <div className="record-head">
+        <strong>Quem assume</strong>
+        <small />
+        <MoreFields {...own} of="Quem assume" />
+      </div>
+      <RowFields {...own} />
+      <SwitchField label="A nomeação consta de um novo instrumento" checked={isNew} onChange={setNew} />
+      {isNew && (
+        <RowFields
+          fields={instrumentFields}
+          row={source}
+          place={`${recordPointer}/instruments/${instruments.length}`}
+          onChange={setSource}
+        />
+      )}
+    </Proposal>
+  );
+};
+
+const Ended = ({ view: { record, names: keys }, target }: Props) => {
+  const names = namesWith(keys, record);
+  const { instruments, people, rules, approvals } = endedWith(record, target);
+  const lines = new Set([
+    ...instruments.map(instrumentName),
+    ...people.map(({ name, role }) => `Os poderes de ${name} (${role})`),
+    ...rules.map((rule) => ruleWords(rule, names)),
+    ...approvals.map((approval) => approvalWords(approval, names)),
+  ]);
+  return (
+    lines.size > 0 && (
+      <Notice tone="warn" title="Terminam no mesmo instante">
+        <ul className="dotted">
+          {[...lines].map((line) => (
+            <li key={line}>{line}</li>
+          ))}
+        </ul>
+      </Notice>
+    )
+  );
+};
+
+/** A dialog that sends `record` for a second person's approval. */
+const Proposal = ({
+  view,
+  target,
+  title,
+  record,
+  onClose,
+  children,
+}: DialogProps & { title: string; record: MandateCompany; children: ReactNode }) => {
+  const { call } = useDesk();
+  const navigate = useNavigate();
+  const form = useId();
+  const [reason, setReason] = useState('');
+  const [proof, setProof] = useState('');
+  const { upload, ...offered } = useOffered(record.cnpj, view.documents);
+  const send = useChange(async () => {
+    const basedOn = { [record.cnpj]: view.version };
+    const body = { records: { companies: [record] }, basedOn, reason, document: proof || undefined };
+    const { id } = await call('POST /v1/mandates/changes', { body });
+    await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
+  });
+  const violations = useMemo(() => shownViolations(send.problem?.violations), [send.problem]);
+  const actions = (
+    <>
+      <Button variant="default" onClick={onClose} disabled={send.busy}>
+        Voltar
+      </Button>
+      <Button type="submit" form={form} loading={send.busy}>
+        Enviar para aprovação
+      </Button>
+    </>
+  );
+  return (
+    <Dialog opened onClose={onClose} closeOnClickOutside={false} size={620} title={title} actions={actions}>
+      <EditingContext value={{ choices: choicesOf(view.record, offered), upload }}>
+        <Violations value={violations}>
+          <Form id={form} send={send.run} className="stack entry-form">
+            <FormErrors problem={send.problem} violations={violations} />
+            {children}
+            <Ended view={view} target={target} />
+            <DraftImpact record={record} />
+            <AreaField
+              label="Motivo"
+              pointer="/reason"
+              required
+              maxLength={4_000}
+              value={reason}
+              onChange={setReason}
+            />
+            <DocumentField
+              label="Documento que comprova"
+              pointer="/document"
+              required={false}
+              value={proof}
+              onChange={setProof}
+            />
+            <p className="faint">Só passa a valer quando outra pessoa aprovar.</p>
+          </Form>
+        </Violations>
+      </EditingContext>
+    </Dialog>
+  );
+};

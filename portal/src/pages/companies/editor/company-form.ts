@@ -1,0 +1,247 @@
+import type { MandateCompany, MandateDocument, MandateTemplate } from '../../../../../src/client/openapi.ts';
+import type { Violation } from '../../../api/problem.ts';
+import { plainDocument } from '../../../format.ts';
+import type { Option } from '../../../parts/field.tsx';
+import { nextId } from '../../../parts/next-id.ts';
+import { instrumentName, longForm } from '../mandate-words.ts';
+import { approvalFields, fact, instrumentFields, personFields, rare } from './entry-fields.ts';
+import {
+  type Choices,
+  type Field,
+  type Item,
+  itemOf,
+  newRow,
+  openRow,
+  type Row,
+  rowsIn,
+  textIn,
+  type Values,
+  withValue,
+} from './rows.ts';
+import { ruleFields } from './rule-fields.ts';
+
+/** A company's record as a form. */
+
+/** JSON pointer of the company in the request body. */
+export const recordPointer = '/records/companies/0';
+
+export const entryLists = ['people', 'rules', 'approvals'] as const;
+export type EntryList = (typeof entryLists)[number];
+
+/** The fields of the company itself. A stored company's CNPJ is in the page's heading instead. */
+export const ownFields: readonly Field[] = [
+  { name: 'name', label: 'Razão social', control: 'text', required: true },
+  {
+    name: 'cnpj',
+    label: 'CNPJ',
+    control: 'text',
+    required: true,
+    write: (typed) => ({ cnpj: plainDocument(String(typed)) }),
+  },
+  rare({ name: 'active', label: 'Cadastro encerrado: ninguém assina', control: 'flag', sets: false }),
+  rare({
+    name: 'facts',
+    label: 'Redação de uma condição',
+    control: 'list',
+    rows: {
+      one: 'Redação',
+      fields: [fact, { name: 'text', label: 'Como aparece nas ordens', control: 'text', required: true }],
+    },
+    read: ({ facts = {} }) => Object.entries(facts as Item).map(([id, text]) => ({ fact: id, text })),
+    write: (rows) => ({
+      facts: Object.fromEntries((rows as Item[]).map(({ fact: id = '', text = '' }) => [id, text])),
+    }),
+  }),
+  rare({
+    name: 'documents',
+    label: 'Outro documento',
+    control: 'list',
+    rows: {
+      one: 'Documento',
+      fields: [{ name: 'document', label: 'Arquivo', control: 'document', required: true }],
+    },
+    read: ({ documents }) => (documents as string[] | undefined)?.map((document) => ({ document })),
+    write: (rows) => ({ documents: (rows as Item[]).map(({ document = '' }) => document) }),
+  }),
+];
+
+export type Tables = Readonly<Record<EntryList | 'instruments', NonNullable<Field['rows']>>>;
+
+export const tablesOf = (templates: readonly MandateTemplate[]): Tables => ({
+  instruments: { one: 'Instrumento', fields: instrumentFields },
+  people: { one: 'Representante', fields: personFields },
+  rules: { one: 'Regra', fields: ruleFields(templates) },
+  approvals: { one: 'Aprovação', fields: approvalFields },
+});
+
+export const companyFields = (tables: Tables): Field[] => [
+  ...ownFields,
+  ...Object.entries(tables).map(([name, rows]): Field => ({ name, label: rows.one, control: 'list', rows })),
+];
+
+export const formOf = (tables: Tables, record: MandateCompany): Row => openRow(companyFields(tables), record);
+
+export const recordOf = (tables: Tables, form: Row): MandateCompany =>
+  ({ cnpj: '', ...itemOf(companyFields(tables), form) }) as MandateCompany;
+
+export const freeInstrumentId = (taken: readonly string[]): string => {
+  let number = taken.length + 1;
+  while (taken.includes(`instrumento-${number}`)) number++;
+  return `instrumento-${number}`;
+};
+
+export const addInstrument = (tables: Tables, form: Row, kind = ''): Row => {
+  const rows = rowsIn(form.values, 'instruments');
+  const id = freeInstrumentId(rows.map(({ values }) => textIn(values, 'id')));
+  return withValue(form, 'instruments', [
+    ...rows,
+    newRow(tables.instruments.fields, nextId(rows), { id, kind }),
+  ]);
+};
+
+/** What a new representative usually has: the previous one's role, and the delegator of a sub-delegation. */
+const usualPerson = (people: readonly Row[], { id, kind, delegatedFrom }: Values): Values => {
+  const within = (instrument: unknown) => people.filter(({ values }) => values.instrument === instrument);
+  const [delegator, another] = delegatedFrom ? within(delegatedFrom) : [];
+  const isGrant = kind === 'procuracao' || kind === 'substabelecimento';
+  return {
+    role: within(id ?? '').at(-1)?.values.role ?? (isGrant ? 'procurador' : ''),
+    'delegatedBy/cpf': delegator && !another ? plainDocument(textIn(delegator.values, 'cpf')) : '',
+  };
+};
+
+/** Adds an entry to an instrument, or to none. */
+export const addEntry = (tables: Tables, form: Row, list: EntryList, instrument?: Row): Row => {
+  const rows = rowsIn(form.values, list);
+  const cited = instrument?.values ?? {};
+  const row = newRow(tables[list].fields, nextId(rows), {
+    instrument: textIn(cited, 'id'),
+    ...(list === 'people' && usualPerson(rows, cited)),
+  });
+  const opened = cited.kind === 'substabelecimento' ? ['delegatedBy/cpf'] : [];
+  return withValue(form, list, [...rows, { ...row, opened }]);
+};
+
+/** A new company starts with its articles of association, one representative and one rule. */
+export const newForm = (tables: Tables, cnpj = ''): Row => {
+  const form = addInstrument(tables, newRow(companyFields(tables), 1, { cnpj }), 'contrato_social');
+  const [first] = rowsIn(form.values, 'instruments');
+  return addEntry(tables, addEntry(tables, form, 'people', first), 'rules', first);
+};
+
+const mapRows = (form: Row, list: string, change: (row: Row) => Row | Row[]): Row =>
+  withValue(form, list, rowsIn(form.values, list).flatMap(change));
+
+/** Replaces a row of a list, or removes it. */
+export const withRow = (form: Row, list: string, id: number, row?: Row): Row =>
+  mapRows(form, list, (other) => (other.id === id ? (row ?? []) : other));
+
+/**
+ * Replaces an instrument, or removes it with its entries. References follow a new identifier; one that is empty
+ * or taken is ignored, because it would move entries to another instrument.
+ */
+export const withInstrument = (form: Row, before: Row, after?: Row): Row => {
+  const [old, id] = [textIn(before.values, 'id'), after && textIn(after.values, 'id')];
+  const next = withRow(form, 'instruments', before.id, after);
+  if (id === old) return next;
+  if (id === '' || rowsIn(form.values, 'instruments').some(({ values }) => values.id === id)) return form;
+  const moved = (name: string) => (row: Row) => {
+    if (row.values[name] !== old) return row;
+    if (id !== undefined) return withValue(row, name, id);
+    // A delegated instrument keeps its reference, so that the API refuses it instead of making it independent.
+    return name === 'instrument' ? [] : row;
+  };
+  return entryLists.reduce(
+    (changed, list) => mapRows(changed, list, moved('instrument')),
+    mapRows(next, 'instruments', moved('delegatedFrom')),
+  );
+};
+
+const usualRoles = [
+  'administrador',
+  'diretor',
+  'presidente',
+  'vice-presidente',
+  'procurador',
+  'sócio',
+  'sócio-administrador',
+  'titular',
+  'tesoureiro',
+  'conselheiro',
+  'síndico',
+  'inventariante',
+  'administrador judicial',
+];
+
+/** What the installation and the company's files offer, apart from the record. */
+export type Offered = {
+  readonly templates: readonly MandateTemplate[];
+  readonly powers: readonly Option[];
+  readonly channels: readonly Option[];
+  readonly documents: readonly MandateDocument[];
+};
+
+/** Of several options with the same value, the first one's name is used. */
+const distinct = (options: readonly Option[]): Option[] =>
+  [...Map.groupBy(options, ({ value }) => value)].flatMap(([value, [first]]) =>
+    value && first ? [first] : [],
+  );
+
+const named = (values: readonly string[]): Option[] =>
+  distinct(values.map((value) => ({ value, name: value })));
+
+export const choicesOf = (record: MandateCompany, offered: Offered): Choices => {
+  const { people = [], rules = [], approvals = [], instruments = [], facts = {} } = record;
+  const alternatives = rules.flatMap(({ signers = [] }) => signers.map(longForm));
+  const held = people.map(({ role }) => role);
+  const members = distinct(
+    people.map(({ cpf, cnpj, name }) => ({ value: cpf ?? cnpj ?? '', name: name ?? '' })),
+  );
+  const limits = people.flatMap((person) => person.limits ?? []);
+  return {
+    heldRoles: named(held),
+    roles: named([...held, ...alternatives.flatMap(({ roles = {} }) => Object.keys(roles)), ...usualRoles]),
+    people: members,
+    individuals: members.filter(({ value }) => value.length !== 14),
+    holdings: members.filter(({ value }) => value.length === 14),
+    powers: offered.powers,
+    channels: offered.channels,
+    products: named([...rules, ...limits].flatMap(({ products = [] }) => products)),
+    facts: distinct([
+      ...Object.entries(facts).map(([value, name]) => ({ value, name: name || value })),
+      ...offered.templates
+        .filter(({ id }) => rules.some(({ template }) => template === id))
+        .flatMap((template) => template.facts.map(({ id, text }) => ({ value: id, name: text }))),
+      ...named([
+        ...rules.flatMap(({ needs = [], unless = [] }) => [...needs, ...unless]),
+        ...alternatives.flatMap(({ needs = [] }) => needs),
+        ...approvals.map((approval) => approval.fact),
+      ]),
+    ]),
+    instruments: instruments.map((one, index) => ({
+      value: one.id,
+      name: `${index + 1}. ${instrumentName(one)}`,
+    })),
+    documents: distinct(offered.documents.map(({ sha256, name }) => ({ value: `sha256:${sha256}`, name }))),
+  };
+};
+
+/** The record with one rule and those that say how its holdings sign, to preview that rule alone. */
+export const withOnlyRule = ({ rules = [], ...record }: MandateCompany, index: number): MandateCompany => ({
+  ...record,
+  name: record.name || '–',
+  rules: rules.filter((rule, at) => at === index || rule.for !== undefined),
+  approvals: undefined,
+});
+
+/** Moves a violation to the field that shows the value, where the record's shape differs from the form's. */
+const shownPointer = (pointer: string): string =>
+  pointer
+    .replace(/(\/people\/\d+)\/cnpj$/, '$1/cpf')
+    .replace(/\/delegatedBy$/, '/delegatedBy/cpf')
+    .replace(/(\/signers\/\d+)\/.*/, '$1')
+    .replace(/\/facts\/.*/, '/facts')
+    .replace(/\/(power|powers|exceptPowers|suspended|channels|products|needs|unless|excecoes)\/\d+$/, '/$1');
+
+export const shownViolations = (violations: readonly Violation[] = []): Violation[] =>
+  violations.map((one) => ({ ...one, pointer: shownPointer(one.pointer) }));

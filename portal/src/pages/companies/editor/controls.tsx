@@ -1,0 +1,196 @@
+import { Button } from '@mantine/core';
+import { createContext, useContext, useEffect, useState } from 'react';
+import { useUpload } from '../../../parts/documents.tsx';
+import {
+  AreaField,
+  type FieldProps,
+  MoneyField,
+  type Option,
+  SelectField,
+  SwitchField,
+  TextField,
+} from '../../../parts/field.tsx';
+import { type Choices, type Field, textIn, textsIn, type Value, type Values } from './rows.ts';
+
+/** What the controls need from the page. */
+export type Editing = {
+  readonly choices: Choices;
+  /** Stores a file and returns its reference. Undefined until the company has a CNPJ. */
+  readonly upload: ((file: File) => Promise<string>) | undefined;
+  /** Shows a document beside the form, if the page has room for one. */
+  readonly show?: (reference: string) => void;
+};
+
+export const EditingContext = createContext<Editing | null>(null);
+
+export const useEditing = (): Editing => {
+  const editing = useContext(EditingContext);
+  if (!editing) throw new Error('expected an EditingContext around the fields');
+  return editing;
+};
+
+type Picked = FieldProps & {
+  value: string;
+  onChange: (value: string) => void;
+  options: readonly Option[];
+  empty?: string | undefined;
+  other?: string | undefined;
+};
+
+/** No stored text starts with a space, so this cannot be a real option. */
+const typeAnother = ' other';
+
+const focusInput = (box: HTMLDivElement | null): void => box?.querySelector('input')?.focus();
+
+/** A select that always lists its own value and, with `other`, lets the user type a new one. */
+const Pick = ({ options, empty, other, ...field }: Picked) => {
+  const [isTyping, setTyping] = useState(false);
+  const { value, onChange, required } = field;
+  if (isTyping)
+    return (
+      <div ref={focusInput}>
+        <TextField {...field} />
+        <Button variant="subtle" size="compact-xs" onClick={() => setTyping(false)}>
+          Escolher da lista
+        </Button>
+      </div>
+    );
+  const isListed = value === '' || options.some((option) => option.value === value);
+  return (
+    <SelectField
+      {...field}
+      empty={empty ?? (required ? (value === '' ? 'Escolha' : undefined) : '–')}
+      options={[
+        ...(isListed ? [] : [{ value, name: value }]),
+        ...options,
+        ...(other ? [{ value: typeAnother, name: other }] : []),
+      ]}
+      onChange={(chosen) => {
+        setTyping(chosen === typeAnother);
+        onChange(chosen === typeAnother ? '' : chosen);
+      }}
+    />
+  );
+};
+
+/** One select for each value. `*` stands for all, so it takes no others beside it. */
+const Several = ({
+  values,
+  onChange,
+  ...field
+}: Omit<Picked, 'value' | 'onChange'> & {
+  values: readonly string[];
+  onChange: (values: string[]) => void;
+}) => {
+  const shown = values.length > 0 ? values : [''];
+  return (
+    <div className="several">
+      {shown.map((value, index) => (
+        <Pick
+          // biome-ignore lint/suspicious/noArrayIndexKey: the selects are positions, and never move
+          key={index}
+          {...field}
+          {...(index > 0 && {
+            label: `${field.label} (${index + 1})`,
+            pointer: undefined,
+            required: undefined,
+          })}
+          empty={shown.length > 1 ? '–' : undefined}
+          value={value}
+          onChange={(chosen) => onChange(chosen === '*' ? ['*'] : shown.with(index, chosen))}
+        />
+      ))}
+      {!shown.includes('') && !shown.includes('*') && (
+        <Button
+          variant="subtle"
+          size="compact-xs"
+          aria-label={`Mais um: ${field.label}`}
+          onClick={() => onChange([...shown, ''])}
+        >
+          Mais um
+        </Button>
+      )}
+    </div>
+  );
+};
+
+/** Chooses one of the company's files, or uploads another. */
+export const DocumentField = (field: Omit<Picked, 'options'>) => {
+  const { choices, upload, show } = useEditing();
+  const [uploaded, setUploaded] = useState<string>();
+  const sending = useUpload('Anexar arquivo', async (file) => setUploaded(await upload?.(file)));
+  const choose = (reference: string): void => {
+    field.onChange(reference);
+    if (reference) show?.(reference);
+  };
+  // The upload ends renders after it began, so its result is applied with the handlers of the latest render.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs once for each upload
+  useEffect(() => {
+    if (uploaded === undefined) return;
+    setUploaded(undefined);
+    choose(uploaded);
+  }, [uploaded]);
+  return (
+    <div className="stack wide">
+      <div className="document-field">
+        <Pick {...field} options={choices.documents} empty="Nenhum" onChange={choose} />
+        {upload ? sending.button : <small>Informe o CNPJ para anexar.</small>}
+        {show && field.value !== '' && (
+          <Button variant="subtle" size="xs" onClick={() => show(field.value)}>
+            Ver
+          </Button>
+        )}
+      </div>
+      {sending.problem}
+    </div>
+  );
+};
+
+/** The input of any field but a list. */
+export const Control = ({
+  field: { name, label, control, required = false, hint, options = [], first = [], empty, other },
+  values,
+  pointer,
+  onChange,
+}: {
+  field: Field;
+  values: Values;
+  pointer: string;
+  onChange: (value: Value) => void;
+}) => {
+  const { choices } = useEditing();
+  const value = textIn(values, name);
+  const shared = {
+    label,
+    pointer,
+    required,
+    onChange,
+    hint: typeof hint === 'function' ? hint(values) : hint,
+  };
+  const listed = {
+    options: [...first, ...(typeof options === 'string' ? choices[options] : options)],
+    other,
+  };
+  switch (control) {
+    case 'choice':
+      return <Pick {...shared} {...listed} empty={empty} value={value} />;
+    case 'several':
+      return <Several {...shared} {...listed} values={textsIn(values, name)} />;
+    case 'document':
+      return <DocumentField {...shared} value={value} />;
+    case 'flag':
+      return (
+        <SwitchField label={label} checked={value !== ''} onChange={(isOn) => onChange(isOn ? 'on' : '')} />
+      );
+    case 'money':
+      return <MoneyField {...shared} value={value} />;
+    case 'long':
+      return <AreaField {...shared} value={value} />;
+    case 'date':
+    case 'instant':
+    case 'email':
+      return <TextField {...shared} type={control} value={value} />;
+    default:
+      return <TextField {...shared} inputMode={control === 'number' ? 'numeric' : 'text'} value={value} />;
+  }
+};

@@ -1,0 +1,75 @@
+import { useDebouncedValue } from '@mantine/hooks';
+import type { ReactNode } from 'react';
+import type { MandateCompany } from '../../../../../src/client/openapi.ts';
+import { useApiQuery } from '../../../parts/api-query.ts';
+import { ProblemNotice } from '../../../parts/problem-notice.tsx';
+import { violationWords } from '../../../words/violations.ts';
+import { Impact } from '../preview.tsx';
+import { SigningTable } from '../signing-table.tsx';
+
+/** Returns a record once the user has stopped typing. */
+const useSettled = (record: MandateCompany): MandateCompany =>
+  JSON.parse(useDebouncedValue(JSON.stringify(record), 500)[0]);
+
+/** Who could sign today under a record that is not stored yet. */
+export const DraftSigning = ({ company, label }: { company: MandateCompany; label: string }) => {
+  const settled = useSettled(company);
+  const { data, error, refetch } = useApiQuery('POST /v1/mandates/changes/signing', {
+    body: { company: settled },
+    keep: true,
+    when: settled.cnpj.length === 14,
+  });
+  if (error && error.type !== 'validation-failed') return <ProblemNotice problem={error} retry={refetch} />;
+  if (error || !data)
+    return <p className="soft">Preencha o CNPJ, os representantes e o que a cláusula pede.</p>;
+  return (
+    <section className="draft-signing" aria-label={label}>
+      <SigningTable signing={data.signing} names={data.names} />
+      {!data.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
+    </section>
+  );
+};
+
+const entryNames: Readonly<Record<string, string>> = {
+  instruments: 'Instrumento',
+  people: 'Representante',
+  rules: 'Regra',
+  approvals: 'Aprovação',
+};
+
+const missingWords = ({ pointer, message }: { pointer: string; message: string }): string => {
+  const [, list = '', index] = /^\/records\/companies\/0\/(\w+)\/(\d+)/.exec(pointer) ?? [];
+  return `${entryNames[list] ? `${entryNames[list]} ${Number(index) + 1}` : 'Empresa'}: ${violationWords(message)}`;
+};
+
+/** Who gains and loses the power to sign, or what the record still lacks. `children` follow a valid record. */
+export const DraftImpact = ({ record, children }: { record: MandateCompany; children?: ReactNode }) => {
+  const settled = useSettled(record);
+  const { data, error, refetch } = useApiQuery('POST /v1/mandates/changes/preview', {
+    body: { records: { companies: [settled] } },
+    keep: true,
+    when: settled.cnpj.length === 14,
+  });
+  if (error && error.type !== 'validation-failed') return <ProblemNotice problem={error} retry={refetch} />;
+  const isValid = data !== undefined && !error && settled.cnpj.length === 14;
+  const [preview] = data?.records ?? [];
+  return (
+    <>
+      <div role="status" className="stack">
+        {isValid && preview && <Impact preview={preview} word="Com esta alteração" />}
+        {isValid && !preview && <p className="soft">Nada foi alterado ainda.</p>}
+        {!isValid && (
+          <p className="soft">Preencha os campos para ver quem ganha e quem perde poder de assinar.</p>
+        )}
+        {error && (
+          <ul className="dotted soft">
+            {[...new Set(error.violations.map(missingWords))].slice(0, 4).map((words) => (
+              <li key={words}>{words}</li>
+            ))}
+          </ul>
+        )}
+      </div>
+      {isValid && children}
+    </>
+  );
+};

@@ -1,0 +1,230 @@
+import { isoDay, plainDocument } from '../../../format.ts';
+import { instrumentKinds, periods } from '../mandate-words.ts';
+import { type Field, type Item, optionsOf, type Row, textIn, type Values } from './rows.ts';
+
+/** The fields of instruments, representatives and approvals. */
+
+export const rare = (field: Field): Field => ({ isRare: true, ...field });
+
+export const from: Field = { name: 'from', label: 'Desde', control: 'date' };
+export const until: Field = { name: 'until', label: 'Até', control: 'date' };
+export const everyAct = [{ value: '*', name: 'Todos os atos' }];
+export const role: Field = {
+  name: 'role',
+  label: 'Cargo',
+  control: 'choice',
+  options: 'roles',
+  other: 'Outro cargo…',
+  required: true,
+};
+export const channels = rare({
+  name: 'channels',
+  label: 'Só nos canais',
+  control: 'several',
+  options: 'channels',
+});
+export const products = rare({
+  name: 'products',
+  label: 'Só nos produtos',
+  control: 'several',
+  options: 'products',
+  other: 'Outro produto…',
+});
+export const clause: Field = { name: 'clause', label: 'Número da cláusula', control: 'text' };
+export const clauseText: Field = { name: 'text', label: 'Texto da cláusula', control: 'long' };
+export const instrument = rare({
+  name: 'instrument',
+  label: 'Instrumento em que consta',
+  control: 'choice',
+  options: 'instruments',
+  empty: 'Nenhum',
+  isImplied: true,
+});
+export const ownDocument = rare({ name: 'document', label: 'Documento de apoio', control: 'document' });
+
+const powers = rare({ name: 'powers', label: 'Só para os atos', control: 'several', options: 'powers' });
+const revokedAt = rare({ name: 'revokedAt', label: 'Revogação', control: 'instant' });
+
+const isGrant = (values: Values): boolean =>
+  ['procuracao', 'substabelecimento'].includes(textIn(values, 'kind'));
+
+export const instrumentFields: readonly Field[] = [
+  { name: 'kind', label: 'Tipo', control: 'choice', options: optionsOf(instrumentKinds), required: true },
+  { name: 'issued', label: 'Data do documento', control: 'date' },
+  { name: 'registry', label: 'Registro', control: 'text', hint: 'Junta comercial ou cartório' },
+  { name: 'title', label: 'Título', control: 'text', isRare: (values) => values.kind !== 'outro' },
+  rare({ ...from, label: 'Vale desde' }),
+  { ...until, label: 'Vale até', isRare: (values) => !isGrant(values) },
+  {
+    name: 'delegatedFrom',
+    label: 'Deriva de',
+    control: 'choice',
+    options: 'instruments',
+    empty: 'Nenhum',
+    hint: 'Termina junto com esse instrumento',
+    isRare: (values) => values.kind !== 'substabelecimento',
+  },
+  revokedAt,
+  rare({ name: 'id', label: 'Identificador', control: 'text', required: true, isImplied: true }),
+  { name: 'document', label: 'Arquivo', control: 'document' },
+];
+
+/** Another CPF or CNPJ is another person, who must not inherit the previous one's contact details. */
+const contactsOf = ({ stored = {}, values }: Row): Values => {
+  const isSame = plainDocument(textIn(values, 'cpf')) === (stored.cpf ?? stored.cnpj);
+  return Object.fromEntries(
+    ['email', 'phone'].map((name) => [name, isSame ? String(stored[name] ?? '') : '']),
+  );
+};
+
+/** Shortening a term, or ending it today or earlier, is a dismissal: the person does not stay in office. */
+const afterTermOf = ({ stored = {}, values }: Row): Values => {
+  const [day, before] = [textIn(values, 'until'), String(stored.until ?? '')];
+  const isDismissal = day !== before && (day <= isoDay(new Date()) || day < before);
+  return { afterTerm: isDismissal ? '' : String(stored.afterTerm ?? '') };
+};
+
+const limitFields: readonly Field[] = [
+  { name: 'upTo', label: 'Valor total', control: 'money', required: true },
+  {
+    name: 'per',
+    label: 'Por',
+    control: 'choice',
+    options: optionsOf(periods),
+    initial: 'month',
+    required: true,
+  },
+  powers,
+  channels,
+  products,
+];
+
+const hasRole = (pattern: RegExp) => (values: Values) => pattern.test(textIn(values, 'role'));
+const isAttorney = hasRole(/^(procurador|substabelecid)/i);
+const isPartner = hasRole(/^(s[óo]ci|acionista|quotista)/i);
+
+export const personFields: readonly Field[] = [
+  { name: 'name', label: 'Nome', control: 'text', required: true },
+  {
+    name: 'cpf',
+    label: 'CPF ou CNPJ',
+    control: 'text',
+    required: true,
+    read: ({ cpf, cnpj }) => cpf ?? cnpj,
+    write: (typed) => {
+      const number = plainDocument(String(typed));
+      return number.length === 14 ? { cnpj: number } : { cpf: number };
+    },
+    follow: contactsOf,
+  },
+  role,
+  { name: 'email', label: 'E-mail', control: 'email' },
+  rare({ name: 'phone', label: 'Telefone', control: 'text' }),
+  from,
+  { ...until, follow: afterTermOf },
+  {
+    name: 'afterTerm',
+    label: 'Depois dessa data',
+    control: 'choice',
+    required: true,
+    empty: 'Deixa o cargo',
+    options: optionsOf({ stays: 'Segue no cargo', unconfirmed: 'Um revisor confirma' }),
+    when: (values) => values.until !== '',
+  },
+  {
+    name: 'afterTermUntil',
+    label: 'No máximo até',
+    control: 'date',
+    when: (values) => values.until !== '' && values.afterTerm !== '',
+  },
+  { name: 'upTo', label: 'Alçada por ato', control: 'money', isRare: (values) => !isAttorney(values) },
+  { name: 'weight', label: 'Quotas ou ações', control: 'number', isRare: (values) => !isPartner(values) },
+  rare({
+    name: 'delegatedBy/cpf',
+    label: 'Substabelecido por',
+    control: 'choice',
+    options: 'individuals',
+    empty: 'Ninguém',
+    hint: 'Nunca excede os poderes dessa pessoa',
+  }),
+  rare({
+    ...role,
+    name: 'delegatedBy/role',
+    label: 'Cargo de quem substabelece',
+    required: false,
+    when: (values) => values['delegatedBy/cpf'] !== '',
+  }),
+  rare({
+    name: 'suspended',
+    label: 'Poderes suspensos',
+    control: 'several',
+    options: 'powers',
+    first: everyAct,
+    read: ({ suspended }) => (suspended === true ? '*' : suspended || undefined),
+    write: (acts) => ({ suspended: (acts as string[]).includes('*') || acts }),
+  }),
+  rare({ name: 'access', label: 'Sem acesso aos canais que o exigem', control: 'flag', sets: false }),
+  revokedAt,
+  rare(clause),
+  instrument,
+  {
+    name: 'limits',
+    label: 'Limite por período',
+    control: 'list',
+    rows: { one: 'Limite', add: 'Limite por período', fields: limitFields },
+    isRare: (values) => !isAttorney(values),
+  },
+  rare({
+    name: 'reservations',
+    label: 'Ressalva',
+    control: 'list',
+    rows: {
+      one: 'Ressalva',
+      fields: [
+        {
+          name: 'text',
+          label: 'Texto da ressalva',
+          control: 'long',
+          required: true,
+          hint: 'Um revisor a lê em cada ordem que dependa desta pessoa',
+        },
+      ],
+    },
+    read: ({ reservations }) => (reservations as string[] | undefined)?.map((text) => ({ text })),
+    write: (rows) => ({ reservations: (rows as Item[]).map(({ text = '' }) => text) }),
+  }),
+  rare(clauseText),
+  ownDocument,
+];
+
+export const fact: Field = {
+  name: 'fact',
+  label: 'Condição',
+  control: 'choice',
+  options: 'facts',
+  other: 'Outra condição…',
+  required: true,
+};
+
+export const approvalFields: readonly Field[] = [
+  fact,
+  {
+    name: 'holds',
+    label: 'Decisão',
+    control: 'choice',
+    required: true,
+    empty: 'Aprovada',
+    options: optionsOf({ refused: 'Negada' }),
+    read: ({ holds }) => (holds === false ? 'refused' : undefined),
+    write: () => ({ holds: false }),
+  },
+  { name: 'upTo', label: 'Teto por ordem', control: 'money' },
+  rare({ ...from, label: 'Válida desde' }),
+  { ...until, label: 'Válida até' },
+  { name: 'contract', label: 'Só para o contrato', control: 'text' },
+  powers,
+  rare(clause),
+  instrument,
+  rare({ ...clauseText, label: 'Texto da deliberação' }),
+  ownDocument,
+];

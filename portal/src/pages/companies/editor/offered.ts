@@ -1,0 +1,38 @@
+import { useState } from 'react';
+import type { MandateDocument, MandateTemplate } from '../../../../../src/client/openapi.ts';
+import { useApiQuery } from '../../../parts/api-query.ts';
+import { useDesk } from '../../../session/session.tsx';
+import type { Offered } from './company-form.ts';
+import type { Editing } from './controls.tsx';
+
+const optionsOf = (items: readonly { key: string; name: string }[] = []) =>
+  items.map(({ key, name }) => ({ value: key, name }));
+
+/** Loads the lists that the fields offer, and returns them with a function that adds a file. */
+export const useOffered = (
+  cnpj: string,
+  stored: readonly MandateDocument[],
+  templates: readonly MandateTemplate[] = [],
+): Offered & Pick<Editing, 'upload'> => {
+  const { call, may } = useDesk();
+  // Orders use the keys of the domains, which may come from a partner. The catalog needs no access to orders.
+  const domains = useApiQuery('GET /v1/domains', { when: may('orders:read') }).data;
+  const catalog = useApiQuery('GET /v1/mandates/catalog', { when: !may('orders:read') }).data;
+  const [uploaded, setUploaded] = useState<readonly MandateDocument[]>([]);
+  const upload = async (file: File): Promise<string> => {
+    const document = await call('POST /v1/mandates/companies/{cnpj}/documents', {
+      path: { cnpj },
+      query: { name: file.name },
+      body: file,
+    });
+    setUploaded((before) => [...before, document]);
+    return `sha256:${document.sha256}`;
+  };
+  return {
+    templates,
+    powers: optionsOf(domains?.powers ?? catalog?.powers.map(({ record }) => record)),
+    channels: optionsOf(domains?.platforms ?? catalog?.platforms.map(({ record }) => record)),
+    documents: [...stored, ...uploaded],
+    upload: cnpj.length === 14 ? upload : undefined,
+  };
+};

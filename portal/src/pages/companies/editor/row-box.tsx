@@ -1,0 +1,137 @@
+import { Button, Menu } from '@mantine/core';
+import { type ReactNode, useContext } from 'react';
+import { AddButton, RemoveButton } from '../../../parts/buttons.tsx';
+import { fieldId, Violations } from '../../../parts/field.tsx';
+import { nextId } from '../../../parts/next-id.ts';
+import { violationWords } from '../../../words/violations.ts';
+import { Control, useEditing } from './controls.tsx';
+import { edit, type Field, fieldsFor, newRow, type Row, reveal, rowsIn } from './rows.ts';
+
+type RowProps = {
+  fields: readonly Field[];
+  row: Row;
+  /** JSON pointer of the row in the request. */
+  place: string;
+  onChange: (row: Row) => void;
+};
+
+const wide: readonly Field['control'][] = ['long', 'flag', 'document', 'list'];
+
+/** The fields of a row that are on screen. */
+export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
+  const { choices } = useEditing();
+  return (
+    <div className="record-fields">
+      {fieldsFor(fields, row).shown.map((field) => {
+        const { name, rows, control, isWide } = field;
+        const change = (value: Row['values'][string]): void => onChange(edit(row, field, value, choices));
+        const pointer = `${place}/${name}`;
+        return (
+          <div key={name} className={isWide || wide.includes(control) ? 'wide' : undefined}>
+            {rows ? (
+              <List {...rows} rows={rowsIn(row.values, name)} place={pointer} onChange={change} />
+            ) : (
+              <Control field={field} values={row.values} pointer={pointer} onChange={change} />
+            )}
+          </div>
+        );
+      })}
+    </div>
+  );
+};
+
+/** The menu of a row's rare fields. Choosing one shows it and gives it the focus. */
+export const MoreFields = ({ fields, row, place, onChange, of }: RowProps & { of: string }) => {
+  const { closed } = fieldsFor(fields, row);
+  const open = (field: Field): void => {
+    onChange(reveal(row, field));
+    window.requestAnimationFrame(() => {
+      const shown = window.document.getElementById(
+        fieldId(`${place}/${field.name}${field.rows ? '/0' : ''}`),
+      );
+      (shown?.querySelector<HTMLElement>('input, select, textarea') ?? shown)?.focus();
+    });
+  };
+  if (closed.length === 0) return null;
+  return (
+    <Menu position="bottom-end" withinPortal={false} withInitialFocusPlaceholder={false}>
+      <Menu.Target>
+        <Button variant="subtle" size="compact-xs" aria-label={`Mais campos: ${of}`}>
+          Mais campos
+        </Button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        {closed.map((field) => (
+          <Menu.Item key={field.name} onClick={() => open(field)}>
+            {field.label}
+          </Menu.Item>
+        ))}
+      </Menu.Dropdown>
+    </Menu>
+  );
+};
+
+/** A titled box with a row's fields, and the errors that concern the row as a whole. */
+export const RowBox = ({
+  title,
+  about,
+  className = 'box',
+  onRemove,
+  onFocus,
+  children,
+  ...props
+}: RowProps & {
+  title: string;
+  about?: string;
+  className?: string;
+  onRemove: () => void;
+  onFocus?: () => void;
+  children?: ReactNode;
+}) => {
+  const id = fieldId(props.place);
+  const wrong = useContext(Violations).filter(({ pointer }) => pointer === props.place);
+  return (
+    <fieldset id={id} className={`record-box ${className}`} aria-labelledby={`${id}-nome`} onFocus={onFocus}>
+      <div className="record-head">
+        <strong id={`${id}-nome`}>{title}</strong>
+        <small className="cut">{about}</small>
+        <MoreFields {...props} of={title} />
+        <RemoveButton what={title} onClick={onRemove} />
+      </div>
+      {[...new Set(wrong.map(({ message }) => violationWords(message)))].map((words) => (
+        <p key={words} className="mantine-InputWrapper-error error">
+          {words}
+        </p>
+      ))}
+      <RowFields {...props} />
+      {children}
+    </fieldset>
+  );
+};
+
+const List = ({
+  one,
+  add = one,
+  fields,
+  rows,
+  place,
+  onChange,
+}: NonNullable<Field['rows']> & { rows: readonly Row[]; place: string; onChange: (rows: Row[]) => void }) => (
+  <div className="record-list">
+    {rows.map((row, index) => (
+      <RowBox
+        key={row.id}
+        title={`${one} ${index + 1}`}
+        className="nested"
+        fields={fields}
+        row={row}
+        place={`${place}/${index}`}
+        onChange={(changed) => onChange(rows.with(index, changed))}
+        onRemove={() => onChange(rows.toSpliced(index, 1))}
+      />
+    ))}
+    <div>
+      <AddButton onClick={() => onChange([...rows, newRow(fields, nextId(rows))])}>{add}</AddButton>
+    </div>
+  </div>
+);

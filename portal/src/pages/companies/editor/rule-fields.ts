@@ -1,0 +1,294 @@
+import type { MandateTemplate } from '../../../../../src/client/openapi.ts';
+import { longForm } from '../mandate-words.ts';
+import {
+  channels,
+  clause,
+  clauseText,
+  everyAct,
+  fact,
+  from,
+  instrument,
+  ownDocument,
+  products,
+  rare,
+  role,
+  until,
+} from './entry-fields.ts';
+import { type Choices, type Field, type Item, optionsOf, textIn, textsIn, type Values } from './rows.ts';
+
+/** The fields of a rule: a template with its parameters, seats, a prohibition or a clause in words. */
+
+const counts = [
+  ...Array.from({ length: 10 }, (_, index) => ({ value: String(index + 1), name: String(index + 1) })),
+  ...optionsOf({
+    majority: 'A maioria',
+    all: 'Todos',
+    'weight majority': 'A maioria do capital',
+    'weight all': 'Todo o capital',
+    weight: 'Um mínimo de quotas',
+  }),
+];
+
+const seatFields: readonly Field[] = [
+  {
+    name: 'count',
+    label: 'Quantos',
+    control: 'choice',
+    options: counts,
+    other: 'Outro número…',
+    initial: '1',
+    required: true,
+  },
+  {
+    name: 'quotas',
+    label: 'Mínimo de quotas',
+    control: 'number',
+    required: true,
+    when: ({ count }) => count === 'weight',
+  },
+  { ...role, label: 'Do cargo' },
+];
+
+const seatsOf = ({ roles = {} }: Item): Item[] =>
+  Object.entries(roles as Item).map(([name, wanted]) => {
+    if (typeof wanted !== 'object') return { role: name, count: wanted };
+    const { weight } = wanted as Item;
+    return typeof weight === 'number'
+      ? { role: name, count: 'weight', quotas: weight }
+      : { role: name, count: `weight ${weight}` };
+  });
+
+const wantedBy = ({ count = '', quotas }: Item): unknown => {
+  const [word = '', share] = String(count).split(' ');
+  if (word === 'weight') return { weight: share ?? quotas };
+  return /^\d+$/.test(String(count)) ? Number(count) : count;
+};
+
+/** Numbers for the same role are added. Any other repetition becomes 0, which the API refuses. */
+const rolesOf = (seats: readonly Item[]): Item => {
+  const roles = new Map<string, unknown>();
+  for (const seat of seats) {
+    const name = String(seat.role ?? '');
+    const [before, wanted] = [roles.get(name), wantedBy(seat)];
+    const sum = typeof before === 'number' && typeof wanted === 'number' ? before + wanted : 0;
+    roles.set(name, before === undefined ? wanted : sum);
+  }
+  return Object.fromEntries(roles);
+};
+
+const facts = (name: string, label: string): Field => ({
+  ...fact,
+  name,
+  label,
+  control: 'several',
+  required: false,
+});
+const member = (name: string, label: string): Field => ({
+  name,
+  label,
+  control: 'choice',
+  options: 'individuals',
+  required: true,
+});
+
+const alternativeFields: readonly Field[] = [
+  {
+    name: 'roles',
+    label: 'Cargos',
+    control: 'list',
+    required: true,
+    rows: { one: 'Assinatura', add: 'Junto com outro cargo', fields: seatFields },
+    read: seatsOf,
+    write: (seats) => ({ roles: rolesOf(seats as Item[]) }),
+  },
+  rare({ name: 'mandatory', label: 'Sempre com a pessoa', control: 'several', options: 'people' }),
+  {
+    name: 'mandatoryCounts',
+    label: 'Essa pessoa também conta no seu cargo',
+    control: 'flag',
+    sets: true,
+    when: (values) => textsIn(values, 'mandatory').length > 0 || values.mandatoryCounts === 'on',
+  },
+  rare({
+    name: 'notTogether',
+    label: 'Pessoas que não assinam juntas',
+    control: 'list',
+    rows: { one: 'Par vedado', fields: [member('one', 'Esta pessoa'), member('other', 'Não assina com')] },
+    read: ({ notTogether }) =>
+      (notTogether as string[][] | undefined)?.map(([one, other]) => ({ one, other })),
+    write: (pairs) => ({ notTogether: (pairs as Item[]).map(({ one = '', other = '' }) => [one, other]) }),
+  }),
+  rare({ name: 'excludesRequester', label: 'Quem solicita não assina', control: 'flag', sets: true }),
+  rare({
+    name: 'counting',
+    label: 'Uma pessoa pode valer por mais de um cargo',
+    control: 'flag',
+    sets: 'cumulative',
+  }),
+  rare(facts('needs', 'Esta alternativa depende de')),
+];
+
+/** The short form, `{ diretor: 2 }`, if the alternative has only numbers of people. */
+const shortened = (alternative: Item): unknown =>
+  Object.keys(alternative).join() === 'roles' &&
+  Object.values(alternative.roles as Item).every((wanted) => typeof wanted !== 'object')
+    ? alternative.roles
+    : alternative;
+
+/** The rules that are not templates, with the members that each one writes. */
+const kinds: Readonly<Record<string, { name: string; members: Item; effect?: string }>> = {
+  signers: { name: 'Montar com cargos e quantidades', members: {} },
+  forbid: { name: 'Proíbe o ato', members: { forbid: true } },
+  review: {
+    name: 'Em palavras: um revisor diz quem assina',
+    members: { review: true },
+    effect: 'Toda ordem deste ato vai para revisão, mesmo que outra regra a permita.',
+  },
+  mayForbid: {
+    name: 'Em palavras: pode proibir o ato',
+    members: { review: true, forbid: true },
+    effect: 'Toda ordem deste ato vai para revisão. O revisor diz se a cláusula a proíbe.',
+  },
+  addsSigners: {
+    name: 'Em palavras: só soma signatários',
+    members: { review: true, addsSigners: true },
+    effect: 'A cláusula não restringe nada. Um revisor só a lê se as outras regras não derem quórum.',
+  },
+};
+
+const kindOf = ({ template, forbid, review, addsSigners }: Item): unknown => {
+  if (template) return template;
+  if (forbid) return review ? 'mayForbid' : 'forbid';
+  if (addsSigners) return 'addsSigners';
+  return review ? 'review' : 'signers';
+};
+
+const membersOf = (values: Values): Item => kinds[textIn(values, 'kind')]?.members ?? {};
+const isSeats = ({ kind }: Values): boolean => kind === 'signers';
+const isTemplate = (values: Values): boolean => !Object.hasOwn(kinds, textIn(values, 'kind'));
+
+const plain = (text: string): string =>
+  text
+    .normalize('NFD')
+    .replace(/[^a-z]/gi, '')
+    .toLowerCase();
+
+/** Suggests, for each list of people in a template, the company's role of that name, or else its only role. */
+const suggestedRoles = ({ parameters }: MandateTemplate, held: readonly string[]): Values => {
+  const wanted = parameters.filter(({ kind }) => kind === 'people');
+  return Object.fromEntries(
+    wanted.map(({ name }) => {
+      const names = [plain(name), plain(name).replace(/e?s$/, '')];
+      const found =
+        held.find((one) => names.includes(plain(one))) ??
+        held.find((one) => names.some((word) => plain(one).endsWith(word)));
+      return [`with/${name}`, found ?? (wanted.length === 1 && held.length === 1 ? (held[0] ?? '') : '')];
+    }),
+  );
+};
+
+const parameterFields = (templates: readonly MandateTemplate[]): Field[] => {
+  const byName = Map.groupBy(
+    templates.flatMap(({ id, parameters }) => parameters.map((parameter) => ({ id, ...parameter }))),
+    ({ name }) => name,
+  );
+  return [...byName].flatMap(([name, uses]): Field[] => {
+    const [first] = uses;
+    if (!first) return [];
+    const shared = {
+      name: `with/${name}`,
+      label: first.label,
+      required: true,
+      when: ({ kind }: Values) => uses.some(({ id }) => id === kind),
+    };
+    const label = `Cargo de ${first.label.replace(/ e quotas.*/, '')}`;
+    if (first.kind === 'people') return [{ ...role, ...shared, label, empty: 'O de mesmo nome' }];
+    if (first.kind === 'powers') return [{ ...shared, control: 'several', options: 'powers' }];
+    return [
+      { ...shared, ...(first.kind === 'cents' ? { control: 'money' } : { control: 'number', initial: '2' }) },
+    ];
+  });
+};
+
+const kindField = (templates: readonly MandateTemplate[]): Field => ({
+  name: 'kind',
+  label: 'O que a cláusula diz',
+  control: 'choice',
+  required: true,
+  isWide: true,
+  options: [
+    ...Object.entries(kinds).map(([value, { name }]) => ({ value, name })),
+    ...templates.map(({ id, clause: name }) => ({ value: id, name })),
+  ],
+  // A select cuts a long clause short, so the hint repeats it.
+  hint: (values) =>
+    kinds[textIn(values, 'kind')]?.effect ??
+    templates.find(({ id, clause: text }) => id === values.kind && text.length > 40)?.clause,
+  read: kindOf,
+  write: (kind, values) => (isTemplate(values) ? { template: kind } : membersOf(values)),
+  follow: ({ values }, { heldRoles }: Choices) => {
+    const template = templates.find(({ id }) => id === values.kind);
+    return template
+      ? suggestedRoles(
+          template,
+          heldRoles.map(({ value }) => value),
+        )
+      : {};
+  },
+});
+
+export const ruleFields = (templates: readonly MandateTemplate[]): Field[] => [
+  kindField(templates),
+  ...parameterFields(templates),
+  {
+    name: 'signers',
+    label: 'Quem assina',
+    control: 'list',
+    required: true,
+    rows: { one: 'Alternativa', add: 'Ou outra alternativa', fields: alternativeFields },
+    when: isSeats,
+    read: ({ signers = [{ '': 1 }] }) => (signers as Item[]).map(longForm),
+    write: (alternatives) => ({ signers: (alternatives as Item[]).map(shortened) }),
+  },
+  {
+    name: 'power',
+    label: 'Ato',
+    control: 'several',
+    options: 'powers',
+    first: everyAct,
+    initial: ['*'],
+    required: true,
+    write: (given) => {
+      const acts = given as string[];
+      return { power: acts.includes('*') ? '*' : acts.length === 1 ? acts[0] : acts };
+    },
+  },
+  rare({
+    name: 'exceptPowers',
+    label: 'Exceto os atos',
+    control: 'several',
+    options: 'powers',
+    when: (values) => textsIn(values, 'power').includes('*'),
+  }),
+  { name: 'above', label: 'Acima de', control: 'money', when: (values) => !isTemplate(values) },
+  { name: 'upTo', label: 'Até o valor', control: 'money', when: (values) => !isTemplate(values) },
+  { ...facts('needs', 'Depende de'), when: isSeats },
+  { ...facts('unless', 'Salvo com'), when: (values) => membersOf(values).forbid === true },
+  clause,
+  rare({ ...from, label: 'Vale desde' }),
+  rare({ ...until, label: 'Vale até' }),
+  channels,
+  products,
+  rare({
+    name: 'for',
+    label: 'Diz como assina a representante',
+    control: 'choice',
+    options: 'holdings',
+    empty: 'Nenhuma',
+    hint: 'Para uma pessoa jurídica que ocupa um cargo',
+  }),
+  rare({ name: 'id', label: 'Identificador', control: 'text' }),
+  instrument,
+  clauseText,
+  ownDocument,
+];

@@ -1,0 +1,225 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { MandateCompany, MandateRepresentative } from '../../src/client/openapi.ts';
+import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
+import { checkEntry } from '../../src/mandates/model/check.ts';
+import { amount } from '../../src/mandates/model/fields.ts';
+import { companySchema, signersOf } from '../../src/mandates/model/schema.ts';
+import {
+  choicesOf,
+  companyFields,
+  type EntryList,
+  formOf,
+  recordOf,
+  tablesOf,
+  withInstrument,
+  withRow,
+} from '../src/pages/companies/editor/company-form.ts';
+import { endedWith, replaced, revoked, successorOf } from '../src/pages/companies/editor/revocation.ts';
+import {
+  edit,
+  type Field,
+  fieldsFor,
+  newRow,
+  type Row,
+  rowsIn,
+  type Value,
+  withValue,
+} from '../src/pages/companies/editor/rows.ts';
+import { ana, bia, caio, companies, fullCompany } from './sample-companies.ts';
+import { missingPaths } from './schema-fields.ts';
+
+const templates = mandateTemplates();
+const tables = tablesOf(templates);
+const choices = choicesOf(fullCompany, { templates, powers: [], channels: [], documents: [] });
+const samples = [fullCompany, ...fc.sample(companies, { seed: 43, numRuns: 300 })];
+
+const saved = (form: Row): MandateCompany => {
+  const { entry, issues } = checkEntry('companies', JSON.parse(JSON.stringify(recordOf(tables, form))));
+  expect(issues).toEqual([]);
+  return entry?.content as MandateCompany;
+};
+
+/** Copies what is on screen into an empty form. A value from a fixed list is copied only if the list offers it. */
+const retyped = (fields: readonly Field[], row: Row): Row => {
+  const { shown, closed } = fieldsFor(fields, row);
+  return [...shown, ...closed.filter(({ isImplied }) => isImplied)].reduce(
+    (copy, { name, rows, options, other }) => {
+      const value = rows
+        ? rowsIn(row.values, name).map((one) => retyped(rows.fields, one))
+        : row.values[name];
+      const isOffered = typeof options !== 'object' || other || options.some((one) => one.value === value);
+      return withValue(copy, name, isOffered ? (value ?? '') : '');
+    },
+    newRow(fields, row.id),
+  );
+};
+
+const retypedCompany = (company: MandateCompany): MandateCompany =>
+  saved(retyped(companyFields(tables), formOf(tables, company)));
+
+const defaults: Record<string, unknown> = {
+  active: true,
+  access: true,
+  holds: true,
+  suspended: false,
+  forbid: false,
+  review: false,
+  addsSigners: false,
+  mandatoryCounts: false,
+  excludesRequester: false,
+  counting: 'distinct',
+};
+
+/** Removes the differences between spellings of one mandate: defaults, empty lists and short forms. */
+const meaningOf = (company: MandateCompany): unknown =>
+  JSON.parse(JSON.stringify(company), (name, value) => {
+    if (defaults[name] === value || (typeof value === 'object' && Object.keys(value).length === 0))
+      return undefined;
+    if (name === 'signers') return value.map(signersOf);
+    if (['limite', 'porAto', 'porMes'].includes(name)) return amount.parse(String(value));
+    return name === 'power' ? [value].flat() : value;
+  });
+
+describe('any valid mandate', () => {
+  it('is the same after it is opened and saved unchanged', () => {
+    for (const company of samples) expect(saved(formOf(tables, company))).toEqual(company);
+  });
+
+  it('means the same after it is typed again from what the form shows', () => {
+    for (const company of samples) expect(meaningOf(retypedCompany(company))).toEqual(meaningOf(company));
+  });
+
+  it('can use every field and value of the file format', () => {
+    const short = /^\/rules\/signers\/\*\/weight/;
+    // The form writes quotas in the long form, and leaves out the default way of counting.
+    expect(
+      missingPaths(companySchema, samples.map(retypedCompany)).filter((path) => !short.test(path)),
+    ).toEqual(['/rules/signers/counting=distinct']);
+  });
+});
+
+/** Types values into one entry, as its controls do, and returns the saved entry. */
+const edited = (list: EntryList, index: number, typed: Record<string, Value>) => {
+  const form = formOf(tables, fullCompany);
+  const row = Object.entries(typed).reduce(
+    (before, [name, value]) =>
+      edit(before, tables[list].fields.find((one) => one.name === name) as Field, value, choices),
+    rowsIn(form.values, list)[index] as Row,
+  );
+  return recordOf(tables, withRow(form, list, row.id, row))[list]?.[index];
+};
+
+describe('editing an entry', () => {
+  it("clears the previous person's contact details when another is typed over the row", () => {
+    const { email, phone, ...office } = fullCompany.people?.[0] ?? {};
+    expect([email, phone]).not.toContain(undefined);
+    expect(edited('people', 0, { name: 'Caio', cpf: caio })).toEqual({ ...office, name: 'Caio', cpf: caio });
+    expect(edited('people', 0, { email: 'c@example.com', cpf: caio })).toMatchObject({
+      email: 'c@example.com',
+    });
+    expect(edited('people', 0, { name: 'Ana Lima', cpf: ana })).toMatchObject({ email, phone });
+  });
+
+  it.each([
+    ['a past day dismisses', { until: '2020-06-30' }, undefined],
+    ['an earlier day dismisses', { until: '2029-12-31' }, undefined],
+    ['a renewal keeps', { until: '2030-06-30' }, 'stays'],
+    ['the user can dismiss', { afterTerm: '' }, undefined],
+    ['the user can keep', { until: '2020-06-30', afterTerm: 'stays' }, 'stays'],
+  ])('%s a representative who stays in office after the term', (_, typed, expected) => {
+    const { afterTerm, afterTermUntil } = edited('people', 1, typed) as MandateRepresentative;
+    expect([afterTerm, afterTermUntil]).toEqual([expected, expected && '2031-01-01']);
+  });
+
+  it('drops the values of fields that leave the screen', () => {
+    expect(edited('rules', 3, { kind: 'isoladamente', 'with/administradores': 'diretor' })).toEqual({
+      power: 'sign_guarantee',
+      template: 'isoladamente',
+      with: { administradores: 'diretor' },
+    });
+    expect(edited('rules', 0, { power: ['sign_guarantee'] })).not.toHaveProperty('exceptPowers');
+  });
+
+  it("suggests the company's roles for a template", () => {
+    expect(edited('rules', 3, { kind: 'diretor-com-procurador' })).toMatchObject({
+      with: { diretores: 'diretor', procuradores: 'procurador' },
+    });
+  });
+
+  it.each([{ upTo: '1.50' }, { weight: 'três' }])(
+    'sends the unreadable %j for the API to refuse',
+    (typed) => {
+      const people = [edited('people', 0, typed as Record<string, string>)];
+      const { issues } = checkEntry('companies', { ...fullCompany, people });
+      expect(issues.map(({ path }) => path.at(-1))).toEqual(Object.keys(typed));
+    },
+  );
+
+  it("moves an instrument's entries with its identifier, and removes them with it", () => {
+    const form = formOf(tables, fullCompany);
+    const first = rowsIn(form.values, 'instruments')[0] as Row;
+    const renamed = saved(withInstrument(form, first, withValue(first, 'id', 'cs')));
+    expect(JSON.stringify(renamed)).toBe(JSON.stringify(renamed).replaceAll('"contrato"', ''));
+    expect(withInstrument(form, first, withValue(first, 'id', 'procuracao'))).toBe(form);
+    const { people, approvals } = recordOf(tables, withInstrument(form, first));
+    expect([people?.map(({ name }) => name), approvals]).toEqual([['Bia', 'Holding'], undefined]);
+  });
+});
+
+describe('revoking and replacing', () => {
+  const record: MandateCompany = {
+    ...fullCompany,
+    instruments: [
+      { id: 'p', kind: 'procuracao', until: '2029-12-31' },
+      { id: 's', kind: 'substabelecimento', delegatedFrom: 'p' },
+    ],
+    people: [
+      { cpf: ana, name: 'Ana', role: 'procurador', until: '2019-12-31' },
+      {
+        cpf: ana,
+        name: 'Ana',
+        role: 'procurador',
+        from: '2020-01-01',
+        instrument: 'p',
+        phone: '11999990000',
+        upTo: '5.00',
+      },
+      { cpf: bia, name: 'Bia', role: 'procurador', from: '2021-01-01', delegatedBy: { cpf: ana } },
+      { cpf: caio, name: 'Caio', role: 'procurador', from: '2021-01-01', delegatedBy: { cpf: bia } },
+    ],
+    rules: [{ power: '*', signers: [{ procurador: 1 }], instrument: 's' }],
+    approvals: [],
+  };
+
+  it('lists what is delegated from an instrument or a grant, at any depth', () => {
+    const { instruments, people, rules } = endedWith(record, { list: 'instruments', index: 0 });
+    expect([instruments, people, rules]).toEqual([
+      record.instruments?.slice(1),
+      record.people?.slice(1),
+      record.rules,
+    ]);
+    expect(endedWith(record, { list: 'people', index: 1 }).people).toEqual(record.people?.slice(2));
+    expect(endedWith(record, { list: 'people', index: 0 }).people).toEqual([]);
+  });
+
+  it.each([
+    ['2026-05-10', '2026-05-10T17:00:00.000Z'],
+    ['2026-06-01', '2026-06-01T00:00:00-03:00'],
+  ])('gives the office, but no contact details, to a successor from %s', (from, at) => {
+    const office = successorOf(record, record.people?.[1] as MandateRepresentative, '2026-05-10');
+    const successor = { ...office, cpf: caio, name: 'Caio', from };
+    expect(replaced(record, 1, { successor, now: new Date('2026-05-10T17:00:00Z') }).people).toEqual([
+      ...(revoked(record, { list: 'people', index: 1 }, at).people ?? []),
+      {
+        cpf: caio,
+        name: 'Caio',
+        role: 'procurador',
+        from,
+        until: '2029-12-31',
+        upTo: '5.00',
+        instrument: 'p',
+      },
+    ]);
+  });
+});

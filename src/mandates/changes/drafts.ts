@@ -1,0 +1,75 @@
+import { z } from 'zod';
+import type { App } from '../../platform/http/app.ts';
+import { callerKey } from '../../platform/http/auth.ts';
+import { checkedByRoute } from '../../platform/http/errors.ts';
+import { operationsOf } from '../../platform/http/operation.ts';
+import { principalOf } from '../../platform/http/server.ts';
+import { readBySchema } from '../../platform/http/violations.ts';
+import { jsonPointer } from '../../shared/json-pointer.ts';
+import { auditReads } from '../audit.ts';
+import { checkEntry } from '../model/check.ts';
+import { companySchema } from '../model/schema.ts';
+import { readHoldings, readVersionAt } from '../store/records.ts';
+import { overviewOf, readKeyNames } from '../view/company.ts';
+import { companyExample } from '../view/examples.ts';
+import { companyViewSchema } from '../view/schema.ts';
+import { requireStaff } from './access.ts';
+import type { ChangeDeps } from './changes.ts';
+import { invalid } from './proposal.ts';
+import { mandateTemplates, templateSchema } from './templates.ts';
+
+const operation = operationsOf('mandates');
+
+/** What an editor needs while a company's record is being written. Nothing is stored. */
+export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
+  app.get(
+    '/v1/mandates/templates',
+    operation('mandates:write', {
+      response: {
+        200: z
+          .object({ items: z.array(templateSchema) })
+          .meta({ examples: [{ items: mandateTemplates().slice(0, 1) }] }),
+      },
+      operationId: 'listMandateTemplates',
+      summary: "List the standard clauses for a rule's `template`",
+    }),
+    async () => ({ items: mandateTemplates() }),
+  );
+  app.post(
+    '/v1/mandates/changes/signing',
+    {
+      validatorCompiler: checkedByRoute,
+      bodyLimit: 1_048_576,
+      ...operation(
+        'mandates:write',
+        {
+          body: z.strictObject({ company: companySchema }).meta({ examples: [{ company: companyExample }] }),
+          response: {
+            200: companyViewSchema
+              .pick({ names: true, signing: true, isWhole: true })
+              .meta({ examples: [{ names: {}, signing: [], isWhole: true }] }),
+          },
+          operationId: 'previewMandateSigning',
+          summary: 'Show who could sign today under a company record, without storing it',
+        },
+        { serialPerClient: true },
+      ),
+    },
+    async (request) => {
+      requireStaff(principalOf(request));
+      const { data, violations } = readBySchema(z.strictObject({ company: z.unknown() }), request.body);
+      if (violations.length > 0) throw invalid(violations);
+      const { entry, issues } = checkEntry('companies', (data as { company: unknown }).company);
+      if (entry?.kind !== 'companies')
+        throw invalid(
+          issues.map(({ path, message }) => ({ pointer: jsonPointer(['company', ...path]), message })),
+        );
+      const own = { content: entry.content, version: 0 };
+      const holdings = await readHoldings(own, (cnpj) => readVersionAt(deps.db, cnpj, null));
+      await auditReads(deps, request, [...holdings.keys()]);
+      const caller = callerKey(principalOf(request));
+      const { signing, isWhole } = await overviewOf(own, holdings, deps.clock(), caller);
+      return { names: await readKeyNames(deps.db), signing, isWhole };
+    },
+  );
+};
