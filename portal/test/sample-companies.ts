@@ -12,6 +12,11 @@ const revokedAt = '2029-03-01T17:30:12.345Z';
 const citation = { instrument: 'contrato', clause: '7ª, § 2º', text: 'Conforme o acordo.', document };
 const scope = { channels: ['mobile'], products: ['fx'] };
 
+const shares = (['all', 'majority'] as const).flatMap((count) => [
+  { roles: { diretor: count }, excludesRequester: true },
+  { roles: { diretor: { weight: count } } },
+]);
+
 /** A company whose entries together use every field. */
 export const fullCompany: MandateCompany = {
   cnpj: cnpjNumber(1),
@@ -85,7 +90,7 @@ export const fullCompany: MandateCompany = {
     { power: 'sign_guarantee', forbid: true, unless: ['ata'] },
     { power: '*', review: true, text: 'Conforme o acordo.' },
     { power: '*', review: true, addsSigners: true, text: 'Ou quem a assembleia indicar.' },
-    { power: '*', signers: [{ diretor: 'majority' }] },
+    { power: '*', signers: [{ diretor: 'majority' }, ...shares] },
   ],
   approvals: [
     {
