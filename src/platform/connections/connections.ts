@@ -5,7 +5,7 @@ import { isInline, readYamlSetting } from '../yaml-file.ts';
 import { connectionSchemas, type HttpConnection } from './definition.ts';
 
 const fileSchema = (folder: string) => {
-  const { http, partner, webhook, serviceNow, smtp, kafka } = connectionSchemas(folder);
+  const { http, partner, webhook, serviceNow, smtp, kafka, revocation } = connectionSchemas(folder);
   const name = z.string().regex(/^[a-z][\w-]*$/, 'expected a name in lower case');
   const partnerName = z.enum([
     'default',
@@ -24,6 +24,9 @@ const fileSchema = (folder: string) => {
     kafka: z.record(name, kafka).default({}),
     servicenow: serviceNow.optional(),
     smtp: smtp.optional(),
+    signatures: z
+      .strictObject({ revocation: revocation.optional(), timestamps: http.optional() })
+      .default({}),
   });
 };
 

@@ -78,6 +78,10 @@ export const connectionSchemas = (folder: string) => {
       healthPath: z.string().startsWith('/').optional(),
     }),
     webhook: http.extend({ signingSecrets: z.array(secret).min(1).max(3).optional() }),
+    // Certificates name the addresses, so this has no URL and no credentials, and must limit the networks.
+    revocation: http
+      .pick({ timeoutMs: true, connectTimeoutMs: true, allowedNetworks: true })
+      .required({ allowedNetworks: true }),
     serviceNow: http.extend({
       assignmentGroup: z.string().min(1).optional(),
       closeCode: z.string().min(1).optional(),
@@ -117,5 +121,6 @@ export type OAuthSettings = Output<'oauth'>;
 export type PartnerConnection = Output<'partner'>;
 export type WebhookReceiver = Output<'webhook'>;
 export type ServiceNowConnection = Output<'serviceNow'>;
+export type RevocationConnection = Output<'revocation'>;
 export type SmtpConnection = Output<'smtp'>;
 export type KafkaConnection = Output<'kafka'>;

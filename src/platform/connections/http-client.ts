@@ -14,7 +14,7 @@ export type OutboundRequest = {
   readonly method: string;
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  readonly body?: string | undefined;
+  readonly body?: string | Uint8Array | undefined;
   /** Aborts the request, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /** Timeout for the whole request. The connection's own timeout takes precedence. */

@@ -23,5 +23,15 @@ export const documentsTopic = {
       schema: z.string().optional(),
       secret: true,
     },
+    SIGNATURE_TRUST: {
+      about:
+        'Certificates and CRLs that signed PDFs are checked against: a PEM, DER or PKCS#7 file, or a folder or zip of them. Its self-signed certificates are the trust anchors. Without it no signature is valid.',
+      schema: z.string().optional(),
+    },
+    SIGNATURE_REVOCATION: {
+      about:
+        'If a certificate in a signed PDF has no current CRL: `optional` states a caveat, `required` makes the signature indeterminate.',
+      schema: z.enum(['optional', 'required']).default('optional'),
+    },
   },
 } as const satisfies Topic;

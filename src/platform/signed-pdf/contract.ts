@@ -1,0 +1,102 @@
+/** `indeterminate`: the signature is not shown to be false, but it cannot be relied on. */
+export type SignatureStatus = 'valid' | 'invalid' | 'indeterminate';
+
+/** Each cause of a result, with the status that it gives. */
+export const statusOfCode = {
+  valid: 'valid',
+  not_pdf: 'invalid',
+  unsigned: 'invalid',
+  bad_byte_range: 'invalid',
+  altered: 'invalid',
+  bad_signature: 'invalid',
+  revoked: 'invalid',
+  change_forbidden: 'invalid',
+  unreadable: 'indeterminate',
+  encrypted: 'indeterminate',
+  limit_exceeded: 'indeterminate',
+  unsupported: 'indeterminate',
+  weak_algorithm: 'indeterminate',
+  no_trust_store: 'indeterminate',
+  untrusted: 'indeterminate',
+  wrong_key_usage: 'indeterminate',
+  expired: 'indeterminate',
+  not_yet_valid: 'indeterminate',
+  revoked_since: 'indeterminate',
+  revocation_unknown: 'indeterminate',
+  bad_timestamp: 'indeterminate',
+  changed_after: 'indeterminate',
+  covered: 'indeterminate',
+} as const satisfies Record<string, SignatureStatus>;
+
+export type CheckCode = keyof typeof statusOfCode;
+
+/** `reason` is English prose without personal data; `code` is stable. */
+export type Outcome = { status: SignatureStatus; code: CheckCode; reason: string };
+
+/** What a certificate states about its holder. It is established only if the signature is `valid`. */
+export type Holder = {
+  /** `unknown`: the certificate has no CPF or CNPJ, or contradicts itself. */
+  holder: 'person' | 'company' | 'seal' | 'unknown';
+  /** Only for a `person`. */
+  cpf: string | null;
+  cnpj: string | null;
+  name: string | null;
+};
+
+export type CheckedSignature = Outcome &
+  Holder & {
+    /** The earliest trusted timestamp, or else the time that the signer claims, if any. ISO 8601 in UTC. */
+    signedAt: string | null;
+    timeSource: 'timestamp' | 'claimed';
+    /** The name of the signature's form field. */
+    field: string;
+    certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;
+    caveats: string[];
+  };
+
+/**
+ * Whether a file is a given contract plus signatures and validation data only. `differs` includes a contract that the
+ * signing tool saved anew. `unknown`: the file cannot be read, or an appearance may hide part of the contract.
+ */
+export type OriginalMatch = 'matches' | 'differs' | 'unknown';
+
+/** The whole is `valid` only if there is a signature and all are `valid`. Signatures are in the order of signing. */
+export type PdfCheck = Outcome & {
+  caveats: string[];
+  signatures: CheckedSignature[];
+  /** Present if `original` was given. */
+  original?: OriginalMatch;
+};
+
+/** The contents of SIGNATURE_TRUST, in DER. Self-signed certificates are the trust anchors. */
+export type TrustStore = {
+  readonly certificates: readonly Uint8Array[];
+  readonly crls: readonly Uint8Array[];
+  readonly skipped: readonly { readonly name: string; readonly reason: string }[];
+};
+
+export type CheckOptions = {
+  /** Without it nothing is `valid`. */
+  readonly trust: TrustStore | undefined;
+  readonly now: Date;
+  /** Makes missing revocation data `indeterminate` instead of a caveat. */
+  readonly requireRevocation?: boolean | undefined;
+  /** The unsigned contract: its SHA-256 in hexadecimal, and its length in bytes. */
+  readonly original?: { readonly sha256: string; readonly length: number } | undefined;
+};
+
+/** A file beyond one of these is `indeterminate`. */
+export const pdfLimits = {
+  bytes: 32 * 1_048_576,
+  /** Document timestamps included. */
+  signatures: 50,
+  /** Incremental updates after the first signature, or after the original. */
+  revisions: 150,
+  /** Levels of form fields and of ASN.1. */
+  nesting: 48,
+  chainLength: 8,
+  /** Of one stream, and of all streams that the check decodes. */
+  streamBytes: 64 * 1_048_576,
+  decodedBytes: 512 * 1_048_576,
+  seconds: 30,
+} as const;

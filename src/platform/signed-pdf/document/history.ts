@@ -1,0 +1,89 @@
+import { pdfLimits } from '../contract.ts';
+import { Refusal, refusalOf } from '../refusal.ts';
+import { compareRevisions } from './compare.ts';
+import { checkCrossReferences, withoutRepeatedHybrid } from './cross-references.ts';
+import { type SignatureField, signatureOf, signaturesOf } from './fields.ts';
+import { loadRevision, type Revision } from './revision.ts';
+
+/** One incremental update. It follows everything that ends before `end`. */
+export type Update = {
+  /** The offset after its `%%EOF`. */
+  readonly end: number;
+  /** Why it is more than signatures and validation data. */
+  readonly refusal?: Refusal;
+  /** The signature fields that it adds or signs. */
+  readonly fields: readonly {
+    readonly name: string;
+    readonly isVisible: boolean;
+    readonly isTimestamp: boolean;
+  }[];
+};
+
+const isBlank = (file: Buffer, start: number, end: number): boolean =>
+  start >= end || !/[^\0\t\n\f\r ]/.test(file.toString('latin1', start, end));
+
+const updateOf = (file: Buffer, earlier: Revision, later: Revision, signed: ReadonlySet<string>): Update => {
+  const touched = compareRevisions(earlier, later, checkCrossReferences(file, earlier, later));
+  const fields = touched.map(({ field, isVisible }) => {
+    const signature = field.value && signatureOf(later, field);
+    if (signature && !(signature.end >= later.end && isBlank(file, later.end, signature.end)))
+      throw new Refusal(
+        'changed_after',
+        'A later revision adds a signature that does not sign that revision.',
+      );
+    if (isVisible && (signature?.isTimestamp || !signed.has(field.name)))
+      throw new Refusal('changed_after', 'A later revision adds a visible field that nobody signed.');
+    return { name: field.name, isVisible, isTimestamp: signature?.isTimestamp ?? false };
+  });
+  return { end: later.end, fields };
+};
+
+const endsAfter = (file: Buffer, start: number): number[] => {
+  const ends: number[] = [];
+  for (let at = file.indexOf('%%EOF', start); at >= 0; at = file.indexOf('%%EOF', at + 5))
+    if (ends.push(at + 5) > pdfLimits.revisions)
+      throw new Refusal('limit_exceeded', `The PDF has more than ${pdfLimits.revisions} later revisions.`);
+  return ends;
+};
+
+/**
+ * Judges each update after the offset `start` against the revision before it, so that a change is found even if a
+ * later update undoes it. `signatures` are those of the whole file.
+ * @throws Refusal if there are too many
+ */
+export const updatesAfter = async (
+  whole: Buffer,
+  start: number,
+  signatures: readonly SignatureField[],
+): Promise<Update[]> => {
+  if (isBlank(whole, start, whole.length)) return [];
+  const signed = new Set(signatures.filter(({ isTimestamp }) => !isTimestamp).map(({ name }) => name));
+  const ends = endsAfter(whole, start);
+  const load = (bytes: Buffer, end: number) =>
+    loadRevision(bytes, end).catch((error: unknown) => refusalOf(error, 'A revision of the PDF'));
+  let earlier = await load(whole, start);
+  const file = earlier instanceof Refusal ? whole : withoutRepeatedHybrid(whole, earlier);
+  const updates: Update[] = [];
+  for (const end of ends) {
+    const later = await load(file, end);
+    try {
+      if (earlier instanceof Refusal) throw earlier;
+      if (later instanceof Refusal) throw later;
+      updates.push(updateOf(file, earlier, later, signed));
+    } catch (error) {
+      updates.push({ end, refusal: refusalOf(error, 'A revision of the PDF'), fields: [] });
+    }
+    earlier = later;
+  }
+  if (!isBlank(file, ends.at(-1) ?? start, file.length)) {
+    const refusal = new Refusal('changed_after', 'Data was appended after the last revision.');
+    updates.push({ end: file.length, refusal, fields: [] });
+  }
+  return updates;
+};
+
+/** Whether the file is its first `length` bytes plus updates that add no field and change no content. */
+export const addsOnlyValidationData = async (file: Buffer, length: number): Promise<boolean> => {
+  const updates = await updatesAfter(file, length, signaturesOf(await loadRevision(file)));
+  return updates.length > 0 && updates.every(({ refusal, fields }) => !refusal && fields.length === 0);
+};

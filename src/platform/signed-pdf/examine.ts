@@ -1,0 +1,164 @@
+import { hash } from 'node:crypto';
+import { PdfStream } from '@libpdf/core';
+import type { CheckedSignature, CheckOptions, OriginalMatch, Outcome, PdfCheck } from './contract.ts';
+import { type SignatureField, signaturesOf } from './document/fields.ts';
+import { type Update, updatesAfter } from './document/history.ts';
+import { loadRevision, type Revision, resetDecodingBudget } from './document/revision.ts';
+import { bufferOf } from './pki/asn1.ts';
+import { type Certificate, isSelfSigned, readCertificate } from './pki/certificate.ts';
+import type { Validation } from './pki/chain.ts';
+import { readCrl } from './pki/crl.ts';
+import { trustTimestamp, verifyTimestamp } from './pki/timestamp.ts';
+import { attempt, outcome, Refusal, readable, refusalOf } from './refusal.ts';
+import { checkSignature, earliest, type Opened, openSignature, type Proof } from './signature.ts';
+
+export type Examination = {
+  readonly check: PdfCheck;
+  /** Where the CRLs that were missing are published. */
+  readonly wantedCrls: readonly string[];
+};
+
+type Entry = { readonly field: SignatureField; readonly opened: Opened | Refusal };
+
+/** ICP-Brasil's store has hundreds of certificates, so a thread keeps those of its last check parsed. */
+let lastStore = new Map<string, { certificate: Certificate; isAnchor: boolean }>();
+
+const parseStore = (certificates: readonly Uint8Array[]) => {
+  const parsed = readable(certificates, (der) => {
+    const known = lastStore.get(hash('sha256', der));
+    const certificate = known?.certificate ?? readCertificate(der);
+    return known ?? { certificate, isAnchor: isSelfSigned(certificate) };
+  });
+  lastStore = new Map(parsed.map((entry) => [entry.certificate.sha256, entry]));
+  return parsed;
+};
+
+const validationOf = (
+  { catalog, get, list }: Revision,
+  entries: readonly Entry[],
+  { trust, now, requireRevocation = false }: CheckOptions,
+): Validation => {
+  const stored = parseStore(trust?.certificates ?? []);
+  const inDss = (key: string): Uint8Array[] =>
+    list(get(catalog, 'DSS'), key).flatMap((item) =>
+      item instanceof PdfStream ? [item.getDecodedData()] : [],
+    );
+  const embedded = entries.flatMap(({ opened }) =>
+    opened instanceof Refusal ? [] : [opened.cms, ...opened.tokens],
+  );
+  const certificates = [
+    ...stored.map(({ certificate }) => certificate),
+    ...embedded.flatMap((cms) => cms.certificates),
+    ...readable(inDss('Certs'), readCertificate),
+  ];
+  return {
+    anchors: new Set(stored.filter(({ isAnchor }) => isAnchor).map(({ certificate }) => certificate.sha256)),
+    certificates: [...new Map(certificates.map((one) => [one.sha256, one])).values()],
+    crls: readable(
+      [...(trust?.crls ?? []), ...inDss('CRLs'), ...embedded.flatMap(({ crls }) => crls)],
+      readCrl,
+    ),
+    now,
+    requireRevocation,
+    wantedCrls: new Set(),
+  };
+};
+
+/** Goes from the newest entry to the oldest, because a document timestamp proves the time of all that precedes it. */
+const checkEntries = (entries: readonly Entry[], updates: readonly Update[], validation: Validation) => {
+  const signatures: CheckedSignature[] = [];
+  const caveats: string[] = [];
+  const proofs: (Proof & { end: number })[] = [];
+  let broken: Outcome | undefined;
+  for (const { field, opened } of entries.toReversed()) {
+    const archived = earliest(proofs.filter(({ end }) => end > field.end));
+    if (!field.isTimestamp) {
+      signatures.unshift(checkSignature(field, opened, { validation, updates, archived }));
+      continue;
+    }
+    const timestamp =
+      opened instanceof Refusal
+        ? opened
+        : attempt('It', () => verifyTimestamp(opened.cms, opened.content, validation.certificates));
+    if (timestamp instanceof Refusal) {
+      broken = outcome('bad_timestamp', `A document timestamp is not intact. ${timestamp.message}`);
+      continue;
+    }
+    const trusted = attempt('It', () => trustTimestamp(timestamp, archived?.at, validation));
+    if (trusted instanceof Refusal) caveats.push(`A document timestamp was ignored. ${trusted.message}`);
+    else proofs.push({ at: timestamp.info.genTime, caveats: trusted, end: field.end });
+  }
+  return { signatures, caveats, broken };
+};
+
+const overall = (signatures: readonly CheckedSignature[], broken: Outcome | undefined): Outcome => {
+  const worst =
+    signatures.find(({ status }) => status === 'invalid') ??
+    signatures.find(({ status }) => status !== 'valid');
+  if (worst) return outcome(worst.code, `Signature ${signatures.indexOf(worst) + 1}: ${worst.reason}`);
+  if (signatures.length === 0)
+    return outcome('unsigned', 'The PDF has no digital signature. A name or an image on a page is not one.');
+  if (broken) return broken;
+  return signatures.some(({ holder }) => holder === 'person')
+    ? outcome('valid', 'Every signature is valid.')
+    : outcome('valid', "Every signature is valid, but none is a person's: they count for nobody.");
+};
+
+const matchOf = (updates: readonly Update[]): OriginalMatch => {
+  const codes = updates.flatMap(({ refusal }) => refusal?.code ?? []);
+  if (codes.includes('changed_after')) return 'differs';
+  return codes.length > 0 ? 'unknown' : 'matches';
+};
+
+const examineReadable = async (
+  file: Buffer,
+  options: CheckOptions,
+  originalEnd?: number,
+): Promise<Examination> => {
+  if (!file.subarray(0, 1_024).includes('%PDF-')) throw new Refusal('not_pdf', 'The file is not a PDF.');
+  const whole = await loadRevision(file);
+  const fields = signaturesOf(whole);
+  const entries = fields.map((field) => ({
+    field,
+    opened: attempt('The signature', () => openSignature(file, field)),
+  }));
+  const ends = entries.filter(({ opened }) => !(opened instanceof Refusal)).map(({ field }) => field.end);
+  const firstEnd = Math.min(file.length, ...ends);
+  const updates = await updatesAfter(file, firstEnd, fields);
+  const validation = validationOf(whole, entries, options);
+  const { signatures, caveats, broken } = checkEntries(entries, updates, validation);
+  const check: PdfCheck = {
+    ...overall(signatures, broken),
+    caveats: [...new Set([...signatures.flatMap((signature) => signature.caveats), ...caveats])],
+    signatures,
+  };
+  if (originalEnd !== undefined) {
+    const before =
+      originalEnd < firstEnd ? await updatesAfter(file.subarray(0, firstEnd), originalEnd, fields) : [];
+    const after = originalEnd > firstEnd ? await updatesAfter(file, originalEnd, fields) : updates;
+    check.original = matchOf([...before, ...after]);
+  }
+  return { check, wantedCrls: [...validation.wantedCrls] };
+};
+
+/** Checks a PDF in this thread, without limits of time and memory. Other modules call `checkPdf`. */
+export const examinePdf = async (bytes: Uint8Array, options: CheckOptions): Promise<Examination> => {
+  resetDecodingBudget();
+  const file = bufferOf(bytes);
+  const { original } = options;
+  const startsWithOriginal =
+    original !== undefined &&
+    original.length > 0 &&
+    original.length <= file.length &&
+    hash('sha256', file.subarray(0, original.length)) === original.sha256.toLowerCase();
+  const { check, wantedCrls } = await examineReadable(
+    file,
+    options,
+    startsWithOriginal ? original.length : undefined,
+  ).catch((error: unknown): Examination => {
+    const { code, message } = refusalOf(error, 'The PDF');
+    return { check: { ...outcome(code, message), caveats: [], signatures: [] }, wantedCrls: [] };
+  });
+  if (original) check.original ??= startsWithOriginal ? 'unknown' : 'differs';
+  return { check, wantedCrls };
+};

@@ -1,0 +1,141 @@
+import { pdfLimits } from '../contract.ts';
+import { attempt, Refusal } from '../refusal.ts';
+import {
+  allowsUsage,
+  type Certificate,
+  commonName,
+  crlAddressesOf,
+  extensionIds,
+  keyUsages,
+  pathLengthOf,
+  signedBy,
+} from './certificate.ts';
+import { type Crl, revocationOf } from './crl.ts';
+
+/** What certificates are validated against. */
+export type Validation = {
+  /** The SHA-256 of each trust anchor. */
+  readonly anchors: ReadonlySet<string>;
+  /** The trust store's certificates first, then the file's. */
+  readonly certificates: readonly Certificate[];
+  readonly crls: readonly Crl[];
+  readonly now: Date;
+  readonly requireRevocation: boolean;
+  /** Collects where missing CRLs are published. Only certificates that chain to an anchor contribute. */
+  readonly wantedCrls: Set<string>;
+};
+
+/** Certificates in a file can be made to issue each other in very many ways. */
+const maxIssuersTried = 200;
+
+/** Each chain of signatures from a certificate to an anchor, with the anchor last. */
+export const chainsOf = (
+  leaf: Certificate,
+  { anchors, certificates }: Pick<Validation, 'anchors' | 'certificates'>,
+): Certificate[][] => {
+  let tried = 0;
+  const extend = (chain: Certificate[], last: Certificate): Certificate[][] => {
+    if (anchors.has(last.sha256)) return [chain];
+    if (chain.length >= pdfLimits.chainLength) return [];
+    return certificates
+      .filter(({ fields }) => fields.subject.isEqual(last.fields.issuer))
+      .filter(({ sha256 }) => !chain.some((one) => one.sha256 === sha256))
+      .flatMap((issuer) =>
+        ++tried <= maxIssuersTried && signedBy(last.signed, issuer) ? extend([...chain, issuer], issuer) : [],
+      );
+  };
+  return extend([leaf], leaf);
+};
+
+const { nameConstraints, policyConstraints, ...understood } = extensionIds;
+const day = (date: Date): string => date.toISOString().slice(0, 10);
+
+const checkConstraints = (chain: readonly Certificate[]): void => {
+  for (const [index, certificate] of chain.entries()) {
+    const unknown = certificate.fields.extensions?.find(
+      ({ extnID, critical }) =>
+        extnID === nameConstraints ||
+        extnID === policyConstraints ||
+        (critical && !Object.values<string>(understood).includes(extnID)),
+    );
+    if (unknown)
+      throw new Refusal(
+        'unsupported',
+        `A certificate of the chain has a restriction that is not evaluated (extension ${unknown.extnID}).`,
+      );
+    const mayIssue =
+      (pathLengthOf(certificate) ?? -1) >= index - 1 && allowsUsage(certificate, keyUsages.certificates);
+    if (index > 0 && !mayIssue)
+      throw new Refusal('untrusted', 'A certificate of the chain was issued by one that may not issue it.');
+    const issuer = chain[index + 1];
+    const weakness = issuer && signedBy(certificate.signed, issuer)?.weakness;
+    if (weakness)
+      throw new Refusal('weak_algorithm', `A certificate of the chain is signed with ${weakness}.`);
+  }
+};
+
+/** `proven`: a trusted timestamp shows that the signature existed by then. `claimed` can only count against it. */
+export type SigningTime = { readonly proven: Date | undefined; readonly claimed?: Date | undefined };
+
+const checkChain = (chain: readonly Certificate[], time: SigningTime, validation: Validation): string[] => {
+  checkConstraints(chain);
+  const { crls, now } = validation;
+  const at = time.proven ?? now;
+  const unproven = 'and no trusted timestamp shows that the signature came first';
+  const caveats: string[] = [];
+  for (const [index, certificate] of chain.entries()) {
+    const which = index === 0 ? 'The certificate' : 'A certificate of the chain';
+    const issuer = chain[index + 1];
+    const { revokedAt, evidence } = issuer ? revocationOf(certificate, issuer, { crls, at, now }) : {};
+    if (revokedAt && revokedAt <= (time.proven ?? time.claimed ?? 0) && revokedAt <= at)
+      throw new Refusal(
+        'revoked',
+        `${which} was revoked on ${day(revokedAt)}, before the time of the signature.`,
+      );
+    if (revokedAt && (revokedAt <= at || !time.proven))
+      throw new Refusal('revoked_since', `${which} was revoked on ${day(revokedAt)}, ${unproven}.`);
+    if (!(at <= certificate.notAfter))
+      throw new Refusal('expired', `${which} expired on ${day(certificate.notAfter)}, ${unproven}.`);
+    if (!(at >= certificate.notBefore))
+      throw new Refusal('not_yet_valid', `${which} is not valid before ${day(certificate.notBefore)}.`);
+    if (!issuer || evidence) continue;
+    for (const address of crlAddressesOf(certificate)) validation.wantedCrls.add(address);
+    caveats.push(
+      `Revocation was not checked: there is no current CRL of "${commonName(issuer.fields.subject) ?? 'the issuer'}".`,
+    );
+  }
+  if (validation.requireRevocation && caveats.length > 0)
+    throw new Refusal('revocation_unknown', `${caveats.join(' ')} Add it to SIGNATURE_TRUST.`);
+  return caveats;
+};
+
+/**
+ * Validates a certificate at the proven time of a signature, or else now (ETSI EN 319 102-1, 5.3 and 5.5).
+ * @returns the caveats of its best chain
+ * @throws Refusal
+ */
+export const validateCertificate = (
+  leaf: Certificate,
+  time: SigningTime,
+  validation: Validation,
+): string[] => {
+  if (validation.anchors.size === 0)
+    throw new Refusal(
+      'no_trust_store',
+      'No authority is trusted. Set SIGNATURE_TRUST to the certificate chains to accept, with their roots.',
+    );
+  const results = chainsOf(leaf, validation).map((chain) =>
+    attempt('A certificate of the chain', () => checkChain(chain, time, validation)),
+  );
+  const [best] = results
+    .filter((result): result is string[] => Array.isArray(result))
+    .sort((one, other) => one.length - other.length);
+  const revoked = results.find((result) => result instanceof Refusal && result.code.startsWith('revoked'));
+  // A second chain without revocation data must not hide what the first one shows.
+  if (best && !(revoked && best.length > 0)) return best;
+  throw (
+    revoked ??
+    results[0] ??
+    new Refusal('untrusted', 'The certificate does not chain to a root in SIGNATURE_TRUST.')
+  );
+};

@@ -1,0 +1,61 @@
+import { TSTInfo } from 'pkijs';
+import { Refusal } from '../refusal.ts';
+import { digestName, digestOf, weaknessOfDigest } from './algorithms.ts';
+import { parseAsn1 } from './asn1.ts';
+import { allowsUsage, type Certificate, keyUsages, purposesOf } from './certificate.ts';
+import { type Validation, validateCertificate } from './chain.ts';
+import { type Cms, cmsIds, signerOf, verifyCms } from './cms.ts';
+import { clockSkewMs } from './crl.ts';
+
+const timeStamping = '1.3.6.1.5.5.7.3.8';
+
+export type Timestamp = {
+  readonly info: TSTInfo;
+  readonly authority: Certificate;
+  readonly weakness: string | undefined;
+};
+
+/** Verifies that an RFC 3161 token is intact and was issued for this content. @throws Refusal */
+export const verifyTimestamp = (
+  token: Cms,
+  content: readonly Uint8Array[],
+  certificates: readonly Certificate[] = [],
+): Timestamp => {
+  if (token.contentType !== cmsIds.timestampInfo || !token.content)
+    throw new Refusal('bad_timestamp', 'It is not an RFC 3161 token.');
+  const authority = signerOf(token, certificates);
+  const { weakness } = verifyCms(token, authority, [token.content]);
+  const info = new TSTInfo({ schema: parseAsn1(token.content) });
+  const { hashAlgorithm, hashedMessage } = info.messageImprint;
+  const digest = digestName(hashAlgorithm);
+  if (!digestOf(digest, content).equals(hashedMessage.valueBlock.valueHexView))
+    throw new Refusal('bad_timestamp', 'It was issued for other content.');
+  return { info, authority, weakness: weakness ?? weaknessOfDigest(digest) };
+};
+
+/** Checks what a timestamp must meet whoever is trusted. @throws Refusal */
+export const checkTimestamp = ({ info: { genTime }, authority, weakness }: Timestamp, now: Date): void => {
+  if (weakness) throw new Refusal('weak_algorithm', `It uses ${weakness}.`);
+  if (!purposesOf(authority)?.includes(timeStamping) || !allowsUsage(authority, keyUsages.signing))
+    throw new Refusal('wrong_key_usage', 'Its certificate is not that of a timestamp authority.');
+  if (!(genTime >= authority.notBefore && genTime <= authority.notAfter && +genTime <= +now + clockSkewMs))
+    throw new Refusal(
+      'bad_timestamp',
+      'Its time is in the future, or outside the validity of its certificate.',
+    );
+};
+
+/**
+ * Validates the authority of a timestamp. A token cannot vouch for itself, so the authority's certificate must be good
+ * now, or at the time `proven` by a later document timestamp.
+ * @returns caveats
+ * @throws Refusal
+ */
+export const trustTimestamp = (
+  timestamp: Timestamp,
+  proven: Date | undefined,
+  validation: Validation,
+): string[] => {
+  checkTimestamp(timestamp, validation.now);
+  return validateCertificate(timestamp.authority, { proven }, validation);
+};
