@@ -57,3 +57,16 @@ export async function* blocksOf(source: Source, signal?: AbortSignal): AsyncGene
     yield buffer.subarray(0, bytesRead);
   }
 }
+
+/** Returns the last `length` bytes of a source, or all of a shorter one. @throws FileError */
+export const tailOf = async (source: Source, length: number): Promise<Buffer> => {
+  if ('bytes' in source) return Buffer.from(source.bytes.subarray(-length));
+  try {
+    await using file = await open(source.path);
+    const position = Math.max(0, (await file.stat()).size - length);
+    const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(length), position });
+    return buffer.subarray(0, bytesRead);
+  } catch (error) {
+    throw unreadable(source.name, error);
+  }
+};

@@ -1,7 +1,7 @@
 import { openDecoder } from '../encoding.ts';
 import { FileError } from '../file-error.ts';
 import { layoutAdvice } from '../fixed-width/layout.ts';
-import { blocksOf, headOf, type Source } from '../source.ts';
+import { blocksOf, headOf, type Source, tailOf } from '../source.ts';
 import { detectDialect, separatorLine } from '../tables/csv-dialect.ts';
 import { openCsvSplitter } from '../tables/csv-records.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
@@ -69,6 +69,11 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
     batches,
     scan: {
       dialect: { ...dialect, lineEnding: lines[lines.lastIndexOf('\n') - 1] === '\r' ? '\r\n' : '\n' },
+      lastRecords: async () => {
+        const tail = (await tailOf(source, 16_384)).toString('latin1');
+        const rows = openCsvSplitter(source.name, dialect).end(tail.slice(tail.indexOf('\n') + 1));
+        return rows.map((row) => ({ ...row, line: Infinity }));
+      },
       batches: (pattern, fromLine) => {
         const { scan } = openCsvSplitter(source.name, dialect);
         let compiled: { source: string; line: RegExp } | undefined;

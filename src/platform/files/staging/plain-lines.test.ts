@@ -241,6 +241,17 @@ describe('a large file', () => {
     expect(assumptions).toEqual((await inspect(file, { bulkBytes: Infinity })).assumptions);
   });
 
+  it('checks a subtotal far from the end, in another column than the final total has', async () => {
+    const group = `"a;""b";2;${'p'.repeat(1_200)};"1,50"\n`.repeat(1_500);
+    const file = await fileOf(`id;n;pad;x\n${group}Subtotal;3001;;\n${group}Total;;;4.500,00\n`);
+    const { assumptions } = await inspect(file, { bulkBytes: 0 });
+    expect(assumptions.totals).toMatchObject([
+      { column: 'x', sum: '4500.00', agrees: true },
+      { column: 'n', sum: '3000.00', agrees: false },
+    ]);
+    expect(assumptions).toEqual((await inspect(file, { bulkBytes: Infinity })).assumptions);
+  });
+
   const late = (usual: string, other: string) => (at: number) =>
     at % 300 === 0 && at > 1_400 ? other : usual;
 

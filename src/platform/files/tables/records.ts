@@ -57,4 +57,6 @@ export type Scan = {
     pattern: () => string | undefined,
     fromLine: number,
   ) => AsyncIterable<(Row | PlainLines)[]>;
+  /** The file's last few records, as a hint only: their line numbers are infinite, and their accents may be wrong. */
+  readonly lastRecords: () => Promise<Row[]>;
 };

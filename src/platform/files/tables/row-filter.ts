@@ -1,6 +1,7 @@
 import { extentOf } from './header.ts';
 import type { Layout, LayoutOptions, Skipped, SkipReason } from './layout.ts';
 import { cellText, isEmpty, isPlainLines, type PlainLines, type Row, type RowProblem } from './rows.ts';
+import { type LineSums, readingsOf } from './sums.ts';
 import { labelOf, openTotals, type TotalCheck } from './totals.ts';
 
 const footerLabel =
@@ -73,14 +74,20 @@ const addSkipped = (skipped: Skipped[], reason: SkipReason, { line }: Row): void
   else if (++entry.count <= 10) entry.lines.push(line);
 };
 
-/** Whether the filter needs the sums of the rows above to judge this record of a CSV file. */
-export const needsSums = (layout: Layout, item: Row | PlainLines): boolean =>
-  !isPlainLines(item) && item.line >= layout.firstLine && labelOf(item.cells, layout) !== undefined;
+/** The columns whose sums the filter needs to judge these records of a CSV file, in ascending order. */
+export const columnsToSum = (layout: Layout, items: readonly (Row | PlainLines)[]): number[] => {
+  const candidates = items.flatMap((item) => {
+    if (isPlainLines(item) || item.line < layout.firstLine) return [];
+    const { cells } = fitted(layout, item);
+    return labelOf(cells, layout) ? [cells] : [];
+  });
+  return [...layout.header.keys()].filter((column) => candidates.some((cells) => readingsOf(cells[column])));
+};
 
 type Held = { readonly row: Row; readonly reason: SkipReason; readonly checks: readonly TotalCheck[] };
 
-/** Picks the data rows out of a file's records. Plain lines count towards totals only if their `separator` is given. */
-export const openRowFilter = (layout: Layout, options: LayoutOptions, separator?: string) => {
+/** Picks the data rows out of a file's records. Plain lines count towards totals only in the columns of `lineSums`. */
+export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?: LineSums) => {
   const width = layout.header.length;
   const totals = options.keepTotals || width < 2 ? undefined : openTotals(layout);
   const skipped: Skipped[] = [];
@@ -98,7 +105,7 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, separator?
     followsTotal = false;
     lastDoubt = undefined;
     if (!isPlainLines(item)) totals?.sums.addRow(item.problem ? [] : item.cells);
-    else if (separator) totals?.sums.addLines(item, separator);
+    else if (lineSums) totals?.sums.addLines(item, lineSums);
   };
 
   const sort = (record: Row, kept: (Row | PlainLines)[]): void => {

@@ -19,6 +19,20 @@ export const readingsOf = (cell: Cell | undefined): [string | undefined, string 
   return number && [number['.'], number[',']];
 };
 
+/** The columns of a CSV file's plain lines that are added up, in ascending order. */
+export type LineSums = { readonly separator: string; readonly columns: readonly number[] };
+
+/** Matches `count` cells of a plain line, with their separators. */
+const cellsPattern = (separator: string, count: number): RegExp =>
+  new RegExp(`(?:(?:(?:"[^"]*")+|[^"${separator}]*)[${separator}]){${count}}`, 'y');
+
+const cellEnd = (text: string, from: number, terminator: number): number => {
+  let at = from;
+  for (let code = text.charCodeAt(at); code !== terminator && code !== lineFeed && code !== carriageReturn; )
+    code = text.charCodeAt(++at);
+  return at;
+};
+
 export const openSums = (width: number) => {
   const [sums, errors] = [new Float64Array(2 * width), new Float64Array(2 * width)];
   /** By column: positive if more values prove a decimal comma than a point. */
@@ -67,24 +81,26 @@ export const openSums = (width: number) => {
       rows++;
       for (let column = 0; column < width; column++) addCell(column, cells[column]);
     },
-    /** Plain lines have their numbers as digits and marks, and no line break inside quotes. */
-    addLines: ({ count, text }: PlainLines, separator: string): void => {
-      const boundary = separator.charCodeAt(0);
+    /** Adds only the `columns` of the lines. Plain lines have their numbers as digits and marks, and no line break inside quotes. */
+    addLines: ({ count, text }: PlainLines, { separator, columns }: LineSums): void => {
       rows += count;
-      for (let at = 0, column = 0, left = count; left > 0; at++) {
-        const from = at;
-        let code = text.charCodeAt(at);
-        for (
-          let inQuotes = false;
-          inQuotes || (code !== boundary && code !== lineFeed);
-          code = text.charCodeAt(++at)
-        )
-          if (code === quote) inQuotes = !inQuotes;
-        const to = text.charCodeAt(at - 1) === carriageReturn ? at - 1 : at;
-        const quotes = text.charCodeAt(from) === quote ? 1 : 0;
-        if (column < width && to > from) addDigits(column, text, from + quotes, to - quotes);
-        column = code === lineFeed ? 0 : column + 1;
-        if (code === lineFeed) left--;
+      if (columns.length === 0) return;
+      const boundary = separator.charCodeAt(0);
+      const steps = columns.map((column, at) => ({
+        column,
+        skip: cellsPattern(separator, column - (columns[at - 1] ?? 0)),
+      }));
+      for (let at = 0, left = count; left > 0; left--) {
+        for (const { column, skip } of steps) {
+          skip.lastIndex = at;
+          if (!skip.test(text)) throw new Error(`a plain line has no column ${column + 1}`);
+          at = skip.lastIndex;
+          const isQuoted = text.charCodeAt(at) === quote;
+          const from = isQuoted ? at + 1 : at;
+          const to = cellEnd(text, from, isQuoted ? quote : boundary);
+          if (to > from) addDigits(column, text, from, to);
+        }
+        at = text.indexOf('\n', at) + 1;
       }
     },
     now: (): SumsAt => ({ rows, values: sums.slice() }),

@@ -5,7 +5,7 @@ import type { Source } from '../source.ts';
 import { type MergedRange, openLabelFiller } from '../xlsx/merged.ts';
 import { findLayout, type Layout, type LayoutOptions, type Skipped } from './layout.ts';
 import type { FileFacts, RecordOptions, Records, Scan } from './records.ts';
-import { needsSums, openRowFilter } from './row-filter.ts';
+import { columnsToSum, openRowFilter } from './row-filter.ts';
 import { isEmpty, isPlainLines, type PlainLines, type Row } from './rows.ts';
 import type { TotalCheck } from './totals.ts';
 
@@ -116,12 +116,17 @@ const findTable = async (name: string, records: Records, options: TableOptions):
     // The first row below the header may name units.
     const first = sample.find(({ line }) => line >= layout.firstLine)?.line ?? Infinity;
     const read = () => scan.batches(pattern, first + 1);
-    let isSumming = Boolean(options.keepTotals);
+    const { separator } = scan.dialect;
+    const needed = (items: readonly (Row | PlainLines)[]): number[] =>
+      options.keepTotals ? [] : columnsToSum(layout, items);
+    // Adding up plain lines is slow, so only the columns of a total at the file's end are summed from the start.
+    let columns = needed(await scan.lastRecords());
+    filter = openRowFilter(layout, options, { separator, columns });
     for await (const items of read()) {
-      // Most large files have no total, so their plain lines are added up only once one may have appeared.
-      if (!isSumming && items.some((item) => needsSums(layout, item))) {
-        isSumming = true;
-        filter = openRowFilter(layout, options, scan.dialect.separator);
+      if (needed(items).some((column) => !columns.includes(column))) {
+        // All columns, so that the earlier lines are read again at most once.
+        columns = [...layout.header.keys()];
+        filter = openRowFilter(layout, options, { separator, columns });
         for await (const earlier of linesBefore(items[0]?.line ?? 0, read())) filter.write(earlier);
       }
       yield filter.write(items);
