@@ -5,7 +5,7 @@ import { createRemoteJWKSet, jwtVerify } from 'jose';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ExpectedError } from '../src/platform/cli/errors.ts';
 import { sandboxCases, undeterminedCases } from './cases.ts';
-import { areaScopes, staffScopes } from './issuer.ts';
+import { areaScopes, staffScopes } from './clients.ts';
 import { type Sandbox, startSandbox } from './sandbox.ts';
 import { mintToken } from './token.ts';
 

@@ -1,7 +1,6 @@
-import { readRecords } from '../src/mandates/mandates.ts';
 import { type CliContext, type RegisterCommands, write } from '../src/platform/cli/context.ts';
 import { ExpectedError } from '../src/platform/cli/errors.ts';
-import { sandboxClients } from './issuer.ts';
+import { sandboxClients } from './clients.ts';
 import { sandboxAddress } from './sandbox-address.ts';
 import { mintToken } from './token.ts';
 
@@ -19,6 +18,7 @@ type Options = { area?: string; client?: string; scope?: string; issuer?: string
  */
 const isStoredArea = async (context: CliContext, area: string | undefined): Promise<boolean> => {
   if (area === undefined || sandboxClients.some(({ areas }) => areas.includes(area))) return false;
+  const { readRecords } = await import('../src/mandates/store/records.ts');
   const [stored] = await readRecords(await context.postgres(), [{ kind: 'areas', key: area }]);
   return Boolean(stored);
 };

@@ -1,4 +1,5 @@
 import { ExpectedError } from '../src/platform/cli/errors.ts';
+import { clientsOfArea, type SandboxClient, sandboxClients } from './clients.ts';
 import {
   documentsParameter,
   finalClientDocuments,
@@ -6,7 +7,6 @@ import {
   finalClientScopes,
   finalClientSecret,
 } from './final-client.ts';
-import { clientsOfArea, type SandboxClient, sandboxClients } from './issuer.ts';
 
 /**
  * Returns the least privileged client that has all the scopes: the area's system client before its staff

@@ -1,10 +1,15 @@
 // Bundles the libraries that package.json lists under `vendored` into dist/vendor. As ordinary dependencies they would
 // install about 70 MB that Lastro never loads: Azure sign-in for tedious (a package's `overrides` do not apply to its
-// users), and the OpenAPI toolchain of Scalar.
+// users), and the OpenAPI toolchain of Scalar. DuckDB's API is bundled because its 181 files slow every start; it stays a dependency
+// for its types.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build, type Plugin } from 'rolldown';
 import manifest from '../package.json' with { type: 'json' };
+
+const bindings = '@duckdb/node-bindings';
+if (manifest.dependencies[bindings] !== manifest.dependencies['@duckdb/node-api'])
+  throw new Error(`package.json: ${bindings} must have the same version as @duckdb/node-api`);
 
 const packageImport = /(\bfrom |\bimport\()(['"])([^.'"][^'"]*)\2/g;
 
@@ -55,6 +60,7 @@ export const vendorLibraries = async (files: readonly string[], vendor: string):
     cwd: join(import.meta.dirname, '..'),
     input: Object.fromEntries(specifiers.map((specifier) => [chunkName(specifier), `entry:${specifier}`])),
     platform: 'node',
+    external: [bindings],
     plugins: [entries],
     output: { dir: vendor, format: 'esm' },
   });

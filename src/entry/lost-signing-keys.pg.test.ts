@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../test/services/desk.ts';
-import { register } from '../quorum/cli.ts';
+import { loadCommands } from '../quorum/cli.ts';
+
+const { register } = await loadCommands();
 
 const file = 'signing-keys.json';
 

@@ -7,10 +7,12 @@ import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts
 import { startTrinoStandIn } from '../../test/services/trino.ts';
 import { parseConfig } from '../platform/config.ts';
 import { openDuckDb } from '../platform/duckdb/session.ts';
-import { register } from './cli.ts';
+import { loadCommands } from './cli.ts';
 import { append, createTable, loadTable } from './iceberg/tables.ts';
 import { openConfiguredLake } from './open-lake.ts';
 import { writeDataFiles } from './parquet/writer.ts';
+
+const { register } = await loadCommands();
 
 let database: TestDatabase;
 let home: string;

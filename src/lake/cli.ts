@@ -1,15 +1,15 @@
 import type { RegisterCommands } from '../platform/cli/context.ts';
-import { addLedgerCommand } from './commands/ledger.ts';
-import { addPoliciesCommand } from './commands/policies.ts';
-import { addSqlCommand } from './commands/sql.ts';
-import { addTableCommand } from './commands/table.ts';
-import { addTablesCommand } from './commands/tables.ts';
+import { type CommandLoaders, loadSelected } from '../platform/cli/lazy-commands.ts';
 
-/** `lastro sql`, `tables`, `table`, `ledger` and `policies`; each lives in a file of its own. */
-export const register: RegisterCommands = (program, context) => {
-  addSqlCommand(program, context);
-  addTablesCommand(program, context);
-  addTableCommand(program, context);
-  addLedgerCommand(program, context);
-  addPoliciesCommand(program, context);
+const commands: CommandLoaders = {
+  sql: async () => (await import('./commands/sql.ts')).addSqlCommand,
+  tables: async () => (await import('./commands/tables.ts')).addTablesCommand,
+  table: async () => (await import('./commands/table.ts')).addTableCommand,
+  ledger: async () => (await import('./commands/ledger.ts')).addLedgerCommand,
+  policies: async () => (await import('./commands/policies.ts')).addPoliciesCommand,
 };
+
+/** Loads one of the lake's top-level commands, or all of them. */
+export const loadCommands = async (name?: string): Promise<{ register: RegisterCommands }> => ({
+  register: await loadSelected(commands, name),
+});

@@ -1,12 +1,14 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { register as registerLake } from '../../src/lake/cli.ts';
+import { loadCommands } from '../../src/lake/cli.ts';
 import { register, registerTableChanges } from '../../src/load/cli.ts';
 import type { LoadSummary } from '../../src/load/load.ts';
 import type { RegisterCommands } from '../../src/platform/cli/context.ts';
 import { runCommand } from '../services/command-line.ts';
 import { testDatabase } from '../services/postgres.ts';
+
+const { register: registerLake } = await loadCommands();
 
 const both: RegisterCommands = (program, context) => {
   register(program, context);

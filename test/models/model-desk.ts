@@ -1,11 +1,13 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { register as lakeCommands } from '../../src/lake/cli.ts';
+import { loadCommands as loadLakeCommands } from '../../src/lake/cli.ts';
 import { register as loadCommands } from '../../src/load/cli.ts';
 import { register as modelCommands } from '../../src/models/cli.ts';
 import { runCommand } from '../services/command-line.ts';
 import { openDesk } from '../services/desk.ts';
 import { syntheticPortfolio } from './synthetic-portfolio.ts';
+
+const { register: lakeCommands } = await loadLakeCommands();
 
 /** An API, and the commands on the same database and lake, with the synthetic portfolio in `credito.carteira`. */
 export const openModelDesk = async ({ portfolio = true } = {}) => {

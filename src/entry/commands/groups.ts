@@ -3,7 +3,13 @@ import type { CliContext, RegisterCommands } from '../../platform/cli/context.ts
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { loadSandboxCommands } from './sandbox.ts';
 
-type CommandGroup = { about: string; load: () => Promise<{ register: RegisterCommands }> };
+type CommandGroup = {
+  about: string;
+  /** `subcommand` is the next word of the command line. A group may use it to load less. */
+  load: (subcommand?: string) => Promise<{ register: RegisterCommands }>;
+};
+
+const lakeCommand = (name: string) => async () => (await import('../../lake/cli.ts')).loadCommands(name);
 
 /** The top-level commands by audience, in the order of `lastro --help`. */
 export const commandSections: Record<string, Record<string, CommandGroup>> = {
@@ -42,7 +48,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     },
     quorum: {
       about: 'decide, explain, lint and verify quorum cases',
-      load: () => import('../../quorum/cli.ts'),
+      load: async (subcommand) => (await import('../../quorum/cli.ts')).loadCommands(subcommand),
     },
     partner: { about: 'create and check partner adapters', load: () => import('../../partners/cli.ts') },
     report: {
@@ -59,16 +65,16 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     },
   },
   'Data platform': {
-    sql: { about: 'query the lake', load: () => import('../../lake/cli.ts') },
+    sql: { about: 'query the lake', load: lakeCommand('sql') },
     load: {
       about: 'load files or a PostgreSQL table into the lake',
       load: () => import('../../load/cli.ts'),
     },
-    tables: { about: 'list lake tables', load: () => import('../../lake/cli.ts') },
+    tables: { about: 'list lake tables', load: lakeCommand('tables') },
     table: {
       about: 'inspect and maintain a lake table',
       load: async () => {
-        const [lake, load] = await Promise.all([import('../../lake/cli.ts'), import('../../load/cli.ts')]);
+        const [lake, load] = await Promise.all([lakeCommand('table')(), import('../../load/cli.ts')]);
         return {
           register: (program, context) => {
             lake.register(program, context);
@@ -91,11 +97,11 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     },
     ledger: {
       about: 'show processed intervals and gaps',
-      load: () => import('../../lake/cli.ts'),
+      load: lakeCommand('ledger'),
     },
     policies: {
       about: 'export lake access policies for other engines',
-      load: () => import('../../lake/cli.ts'),
+      load: lakeCommand('policies'),
     },
     model: {
       about: 'train, promote and monitor credit models',

@@ -9,7 +9,7 @@ import { allRows, type DuckSession, openDuckDb } from '../../platform/duckdb/ses
 import { openJobs } from '../../platform/jobs/open-jobs.ts';
 import { silentLog } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { register } from '../cli.ts';
+import { loadCommands } from '../cli.ts';
 import { openFileCache } from '../file-cache.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { append, createTable, loadTable } from '../iceberg/tables.ts';
@@ -24,6 +24,8 @@ import {
   setHiveManifests,
   writeHiveManifests,
 } from './hive-manifests.ts';
+
+const { register } = await loadCommands();
 
 let database: TestDatabase;
 let test: TestLake;

@@ -3,7 +3,9 @@ import { runCommand } from '../../../test/services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import { plan, skip } from '../../platform/ledger/ledger.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { register } from '../cli.ts';
+import { loadCommands } from '../cli.ts';
+
+const { register } = await loadCommands();
 
 let database: TestDatabase;
 beforeAll(async () => {

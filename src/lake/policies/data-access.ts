@@ -1,7 +1,8 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
 import type { Principal } from '../../platform/http/auth.ts';
-import { isForEveryArea, requireEveryArea, requirePerson } from '../../platform/http/auth.ts';
+import { requireEveryArea, requirePerson } from '../../platform/http/auth.ts';
+import { isForEveryArea } from '../../platform/http/every-area.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';

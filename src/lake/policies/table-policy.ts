@@ -1,4 +1,4 @@
-import { isForEveryArea } from '../../platform/http/auth.ts';
+import { isForEveryArea } from '../../platform/http/every-area.ts';
 import {
   declaredPersonal,
   declaredReaders,

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { register } from '../../lake/cli.ts';
+import { loadCommands } from '../../lake/cli.ts';
 import { commit, currentSchema, loadTable } from '../../lake/lake.ts';
 import { expireSnapshots } from '../../lake/maintenance/expire.ts';
 import { maintainTables } from '../../lake/maintenance/maintain.ts';
@@ -10,6 +10,8 @@ import type { Gold, Pipeline, Silver } from '../definition/declaration.ts';
 import { definePipeline } from '../definition/define.ts';
 import { planPipeline } from '../plan.ts';
 import { rollbackPipeline } from '../rollback.ts';
+
+const { register } = await loadCommands();
 
 let database: TestDatabase;
 let fixture: PipelineFixture;

@@ -11,6 +11,7 @@ import {
 import { recheckMs, remoteKeys } from '../identity/issuer-keys.ts';
 import { type CallerKind, type Preset, presets } from '../identity/presets.ts';
 import { type Grant, type Rights, type RightsRules, rightsOf } from '../identity/rights.ts';
+import { isForEveryArea } from './every-area.ts';
 import { Problem } from './problem.ts';
 
 export const scopes = [
@@ -315,8 +316,6 @@ export const nullIfSignedOut = (error: unknown): null => {
 /** Whether the principal may act in an area. `*` among the token's areas is every area. */
 export const mayUseArea = ({ areas }: Pick<Principal, 'areas'>, areaId: string): boolean =>
   areas.has(areaId) || areas.has('*');
-
-export const isForEveryArea = ({ areas }: Pick<Principal, 'areas'>): boolean => areas.has('*');
 
 /** Requires access to all areas, for resources that belong to no single area. @throws Problem `forbidden` */
 export const requireEveryArea = (principal: Pick<Principal, 'areas'>, what: string): void => {

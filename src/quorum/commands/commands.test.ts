@@ -11,10 +11,12 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { signCertificate } from '../certificate/certificate.ts';
-import { register } from '../cli.ts';
+import { loadCommands } from '../cli.ts';
 import { decide } from '../engine/engine.ts';
 import { parseInput } from '../input/parse.ts';
 import { decideCase } from './decide.ts';
+
+const { register } = await loadCommands();
 
 const examples = fileURLToPath(new URL('../../../test/fixtures/quorum/explain/', import.meta.url));
 const example = (name: string): string => join(examples, `${name}.json`);
