@@ -1,5 +1,5 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
@@ -25,4 +25,12 @@ it("ends a task at its time limit, and goes on with the caller's next", async ()
   const [stuck, next] = [run('one', gateOf(false), { timeoutMs: 50 }), run('one', gateOf(true))];
   await expect(stuck).rejects.toMatchObject({ name: 'AbortError' });
   expect(await next).toBe('not-equal');
+});
+
+it.skipIf(process.platform !== 'linux')('runs tasks at a lower priority than the main thread', async () => {
+  const module = join(folder, 'priority.mjs');
+  await writeFile(module, "import { getPriority } from 'node:os'; export default () => getPriority();");
+  const own = getPriority();
+  expect(await openFairThreads<null, number>(pathToFileURL(module))('one', null)).toBe(Math.min(19, own + 5));
+  expect(getPriority()).toBe(own);
 });

@@ -30,6 +30,8 @@ export const openFairThreads = <Task, Result>(module: URL): RunInThread<Task, Re
       minThreads: 0,
       maxThreads: Math.max(4, availableParallelism()),
       idleTimeout: 30_000,
+      // If CPUs are scarce, requests and the database come first. Linux only: other systems have no priority per thread.
+      niceIncrement: process.platform === 'linux' ? 5 : 0,
       resourceLimits: { maxOldGenerationSizeMb: 1_024 },
       // Some flags of the parent process (an inspector, --input-type) make a thread exit.
       execArgv: [],

@@ -30,8 +30,14 @@ const instantsOf = (cases: readonly QuorumInput[], now: string): string[] => [
     .sort(),
 ];
 
-const smallestWith = (sets: readonly string[][], person: string): number =>
-  Math.min(...sets.filter((set) => set.includes(person)).map(({ length }) => length));
+/** Returns the size of the smallest set that has a person; infinite if none has. */
+const smallestWith = (sets: readonly string[][]): ((person: string) => number) => {
+  const sizes = new Map<string, number>();
+  const sizeOf = (person: string): number => sizes.get(person) ?? Number.POSITIVE_INFINITY;
+  for (const set of sets)
+    for (const person of set) if (set.length < sizeOf(person)) sizes.set(person, set.length);
+  return sizeOf;
+};
 
 /** Replays every kind of act under the mandate before and after a change. */
 export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget): Impact => {
@@ -40,7 +46,7 @@ export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget
   const readings = cases.some(({ facts }) => facts?.length) ? [false, true] : [false];
   const gains = new Set<string>();
   const loses = new Set<string>();
-  const seen = new Set<string>();
+  const seen = new Map<string, Set<string>>();
   const rows = [];
   let isWhole = instants.length <= maxInstants;
   for (const at of instants.slice(0, maxInstants))
@@ -51,13 +57,15 @@ export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget
         const asked = (input: QuorumInput) => caseFor(ifApproved ? withAllFacts(input) : input, act, at);
         const replayed = replayCase(asked(before), asked(after));
         if (!replayed) continue;
-        const isNew = (label: string) => (set: readonly string[]) => {
-          const key = JSON.stringify([kind, label, set]);
-          return !seen.has(key) && seen.add(key);
+        const isNew = (label: string) => {
+          const scope = JSON.stringify([kind, label]);
+          const known = seen.get(scope) ?? new Set<string>();
+          seen.set(scope, known);
+          return (set: readonly string[]) => known.size < known.add(JSON.stringify(set)).size;
         };
         const [gained, lost] = [replayed.gained.filter(isNew('gained')), replayed.lost.filter(isNew('lost'))];
-        const change = (person: string) =>
-          smallestWith(replayed.before, person) - smallestWith(replayed.after, person);
+        const [sizeBefore, sizeAfter] = [smallestWith(replayed.before), smallestWith(replayed.after)];
+        const change = (person: string) => sizeBefore(person) - sizeAfter(person);
         for (const person of new Set(gained.flat())) if (change(person) > 0) gains.add(person);
         for (const person of new Set(lost.flat())) if (change(person) < 0) loses.add(person);
         isWhole &&= replayed.isWhole && Math.max(gained.length, lost.length) <= listed;

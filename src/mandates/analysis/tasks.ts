@@ -7,6 +7,9 @@ import { quorumLosses, signingTable } from './signing.ts';
 /** How many days ahead the company page and the linter look for upcoming expiries. */
 export const lookAheadDays = 90;
 
+/** Overlapping bands are the usual way to write "up to", and a delegator or mandatory person needs no rule of their role. */
+const harmless = ['band_overlap', 'person_in_no_group'];
+
 /** The analyses, as functions of plain data, so that they can run in a thread. */
 export const tasks = {
   overview: ({ input, ends }: { input: QuorumInput; ends: string[] }, budget: Budget) => ({
@@ -16,7 +19,8 @@ export const tasks = {
   }),
   impact: ({ input, before }: { input: QuorumInput; before: QuorumInput }, budget: Budget) =>
     impactOf(before, input, budget),
-  lint: ({ input }: { input: QuorumInput }, _budget: Budget) => lintRules(input, { days: lookAheadDays }),
+  lint: ({ input }: { input: QuorumInput }, _budget: Budget) =>
+    lintRules(input, { days: lookAheadDays }).filter(({ code }) => !harmless.includes(code)),
 };
 
 export type Task = keyof typeof tasks;

@@ -86,9 +86,6 @@ const noImpact: CompanyImpact = {
   represents: [],
 };
 
-/** Overlapping bands are the usual way to write "up to", and a delegator or mandatory person needs no rule of their role. */
-const harmless = ['band_overlap', 'person_in_no_group'];
-
 /**
  * Previews each record of a change: its differences, who gains and loses signing power, and lint findings. A
  * record with no stored version is compared with the source's current data, unless `isDecided` is set.
@@ -283,14 +280,12 @@ const companyImpact = async (
           field: fieldOf(path),
           message,
         })),
-      ...(findings ?? [unchecked])
-        .filter(({ code }) => !harmless.includes(code))
-        .map(({ severity, code, pointer, message }) => ({
-          severity,
-          code,
-          field: fieldAt(after, next, pointer),
-          message: message.replace(/\bp\d{3}\b/g, nameOf),
-        })),
+      ...(findings ?? [unchecked]).map(({ severity, code, pointer, message }) => ({
+        severity,
+        code,
+        field: fieldAt(after, next, pointer),
+        message: message.replace(/\bp\d{3}\b/g, nameOf),
+      })),
     ],
     represents: rows.map(({ nome }) => nome),
   };

@@ -58,20 +58,19 @@ export const checkOrder = async (
   body: unknown,
 ): Promise<AcceptedOrder> => {
   const bytes = bytesOfLargeBody(body);
-  const { request, violations, declared } = await (bytes
+  const { request, violations, declared, wrongInside, omitted } = await (bytes
     ? readInThread(callerKey(caller.principal), bytes)
     : readOrder(body));
-  if (request.areaId === undefined) throw refused(violations);
+  if (request.areaId === undefined) throw refused(violations, omitted);
   const { parameters, domains } = await readStandards({ db, partners }, caller, request.areaId);
   // Do not also report an invalid field as missing.
-  const isWrong = (field: string): boolean =>
-    violations.some(({ pointer }) => pointer.startsWith(`${field}/`));
+  const isWrong = (field: string): boolean => wrongInside.includes(field);
   const broken = checkStandards(request, parameters.value, domains.value);
   violations.push(...broken.filter(({ pointer }) => !isWrong(pointer)));
   violations.push(...declared);
   const unreachable = request.callbackUrl && callbackProblem?.(request.callbackUrl);
   if (unreachable) violations.push({ pointer: '/callbackUrl', message: unreachable });
-  if (violations.length > 0 || parameters.value === null) throw refused(violations);
+  if (violations.length > 0 || parameters.value === null) throw refused(violations, omitted);
   const accepted = request as OrderRequest;
   return {
     request: accepted,
@@ -118,10 +117,10 @@ export const termsOf = (
   };
 };
 
-export const refused = (violations: { pointer: string; message: string }[]): Problem =>
+export const refused = (violations: { pointer: string; message: string }[], omitted = 0): Problem =>
   new Problem(
     'validation-failed',
-    `The order has ${violations.length} validation error(s); see violations.`,
+    `The order has ${violations.length + omitted} validation error(s); see violations.`,
     {
       violations,
     },

@@ -1,14 +1,30 @@
-import type { FieldViolation } from '../../platform/http/problem.ts';
+import { type FieldViolation, maxViolations } from '../../platform/http/problem.ts';
 import { checkDeclaredSigning } from './declared-signing.ts';
 import { type PartialRequest, parseOrderRequest } from './request.ts';
 
 /** A body's valid fields, and what is wrong with the others and with its declared rules. */
-export type ReadOrder = { request: PartialRequest; violations: FieldViolation[]; declared: FieldViolation[] };
+export type ReadOrder = {
+  request: PartialRequest;
+  violations: FieldViolation[];
+  declared: FieldViolation[];
+  /** The pointers of the fields that have a violation in one of their members, such as `/guarantors`. */
+  wrongInside: string[];
+  /** The number of violations beyond those that a response lists. Copying them all from a thread would block the API. */
+  omitted: number;
+};
 
 /** Runs the validations that need only the body, and whose cost grows with its size. */
 export const readOrder = async (body: unknown): Promise<ReadOrder> => {
   const { request, violations } = parseOrderRequest(body);
-  return { request, violations, declared: await checkDeclaredSigning(request) };
+  const declared = await checkDeclaredSigning(request);
+  const beyond = ({ length }: FieldViolation[]): number => Math.max(0, length - maxViolations);
+  return {
+    request,
+    violations: violations.slice(0, maxViolations),
+    declared: declared.slice(0, maxViolations),
+    wrongInside: [...new Set(violations.flatMap(({ pointer }) => /^\/[^/]*(?=\/)/.exec(pointer)?.[0] ?? []))],
+    omitted: beyond(violations) + beyond(declared),
+  };
 };
 
 /** Worker thread entry for `readOrder`. Takes the bytes of a body that has already been parsed as JSON once. */

@@ -4,7 +4,7 @@ import { openMetrics } from '../metrics.ts';
 import type { App } from './app.ts';
 import type { Authenticate } from './auth.ts';
 import { Problem } from './problem.ts';
-import type { RateLimits } from './rate-limits.ts';
+import { openBodyPacer, type RateLimits } from './rate-limits.ts';
 import { type HttpDeps, openHttp } from './server.ts';
 
 let checked = 0;
@@ -218,4 +218,15 @@ describe('requests through a proxy', () => {
     for (let count = 0; count < 10; count++)
       expect((await ask('/metrics', { address: '127.0.0.1' })).statusCode).toBe(200);
   });
+});
+
+it("delays a client's second large body, but not its small ones or another client's", async () => {
+  const pace = openBodyPacer();
+  const read: string[] = [];
+  const send = async (ip: string, bytes: number): Promise<void> => {
+    await pace({ principal: undefined, ip, headers: { 'content-length': String(bytes) } });
+    read.push(`${ip} ${bytes}`);
+  };
+  await Promise.all([send('greedy', 9e6), send('greedy', 1e6), send('greedy', 100), send('modest', 1e6)]);
+  expect(read).toEqual(['greedy 9000000', 'greedy 100', 'modest 1000000', 'greedy 1000000']);
 });

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import rateLimit from '@fastify/rate-limit';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { callerKey } from './auth.ts';
@@ -74,6 +75,29 @@ export const openLimits = (
       createRateLimit({ max: limits.refused, keyGenerator: (request) => `refused ${address(request)}` }),
       'per IP address with rejected tokens',
     ),
+  };
+};
+
+/** Receiving a MiB takes the event loop about 2 ms, so a client's large bodies get a tenth of its time. */
+const pacing = { fromBytes: 65_536, bytesPerMs: 50_000, maxWaitMs: 5_000 };
+
+/**
+ * Spaces out the reading of a client's large bodies, by their declared lengths. Dozens that arrive at once would
+ * otherwise be read in one turn of the event loop. The first is not delayed; the others wait in their sockets.
+ */
+export const openBodyPacer = (): ((
+  request: Pick<FastifyRequest, 'principal' | 'ip' | 'headers'>,
+) => Promise<void>) => {
+  const freeAt = new Map<string, number>();
+  return async ({ principal, ip, headers }) => {
+    const bytes = Number(headers['content-length'] ?? 0);
+    if (!(bytes > pacing.fromBytes)) return;
+    const client = principal ? callerKey(principal) : ip;
+    const now = performance.now();
+    for (const [other, at] of freeAt) if (at <= now) freeAt.delete(other);
+    const startAt = freeAt.get(client) ?? now;
+    freeAt.set(client, Math.min(startAt + bytes / pacing.bytesPerMs, now + pacing.maxWaitMs));
+    if (startAt > now) await sleep(startAt - now);
   };
 };
 

@@ -20,7 +20,7 @@ import { explainProblems, handleErrors, sendProblem } from './hooks/problem-resp
 import { observeRequests, traceRequests } from './hooks/telemetry.ts';
 import { describeApi } from './openapi.ts';
 import { Problem } from './problem.ts';
-import { openClientSerializer } from './rate-limits.ts';
+import { openBodyPacer, openClientSerializer } from './rate-limits.ts';
 
 /**
  * Who may call a route. `public`: anyone. `probe`: anyone, without a rate limit. `loopback`: local callers, or others
@@ -120,6 +120,8 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
     return body;
   });
   app.setValidatorCompiler(checkBySchema);
+  const paceBody = openBodyPacer();
+  app.addHook('preParsing', (request) => paceBody(request));
   const waitInClientQueue = openClientSerializer();
   app.addHook('preValidation', async (request, reply) => {
     const { body, routeOptions } = request;

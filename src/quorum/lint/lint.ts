@@ -31,8 +31,13 @@ export const lintRules = (subject: LintSubject, { days }: LintOptions): Finding[
     ...endingFindings(subject, days),
   ].sort((a, b) => rank[a.severity] - rank[b.severity] || byPointer(a.pointer, b.pointer));
 
-/** Compares JSON pointers, with array indexes in numeric order. */
-const byPointer = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
+let collator: Intl.Collator | undefined;
+
+/** Compares JSON pointers, with array indexes in numeric order. `localeCompare` would build a collator each time. */
+const byPointer = (a: string, b: string): number => {
+  collator ??= new Intl.Collator('en', { numeric: true });
+  return collator.compare(a, b);
+};
 
 export type ParsedLintSubject = { ok: true; subject: LintSubject } | { ok: false; violations: Violation[] };
 
