@@ -88,7 +88,7 @@ groups:
           description: As ordens continuam sendo decididas, mas nenhum PDF é emitido.
           runbook: docs/runbooks/document-certificate-expired.md
       - alert: StoreFails
-        expr: sum(increase(lastro_store_errors_total[5m])) > 5
+        expr: sum(increase(lastro_store_errors_total[5m])) > 5 or max(lastro_journal_unpublished_seconds) > 60
         labels: { type: infrastructure, severity: critical }
         annotations:
           summary: O armazenamento de objetos recusa operações

@@ -3,7 +3,7 @@ import { type OpenAlerts, openAlerts } from '../alerts/alerts.ts';
 import { archivedOrder } from '../archive/archive.ts';
 import { openCallCounter } from '../insights/insights.ts';
 import { guardUnconfirmed, withMandates } from '../mandates/mandates.ts';
-import { type OrdersDeps, personIds } from '../orders/orders.ts';
+import { type OrdersDeps, personIdsFromKeys } from '../orders/orders.ts';
 import {
   type BreakerState,
   lastChange,
@@ -34,7 +34,11 @@ import { watchDatabase } from '../platform/postgres/database-metrics.ts';
 import { openPool } from '../platform/postgres/pool.ts';
 import { publicUrl } from '../platform/public-url.ts';
 import { requireSetting } from '../platform/real-systems.ts';
-import { installationKeys, installationSecret } from '../platform/security/installation-secrets.ts';
+import {
+  installationKeys,
+  installationSecret,
+  knownPersonIdKeys,
+} from '../platform/security/installation-secrets.ts';
 import type { SigningKeys } from '../platform/security/signing-keys.ts';
 import { openConfiguredLinks } from '../platform/store/configured-links.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';
@@ -167,7 +171,10 @@ export const openParts = async (
   opening.defer(await keepJournal(config, { db, store: store.store, jobs, clock, metrics, log }));
   const access = await watchWithdrawals(openAuthentication(...identity.issuers), { db, log });
   opening.defer(access.close);
-  const idOf = personIds(Buffer.from(await installationSecret(config, db, 'PERSON_ID_KEY'), 'hex'));
+  const idOf = personIdsFromKeys(
+    await installationSecret(config, db, 'PERSON_ID_KEY'),
+    knownPersonIdKeys(config),
+  );
   const webhookProblem = (url: string) => callbackProblem(url, webhookPolicy(config));
   const maker = openReportMaker({ config, db, store: store.store });
   const webhookSecret = await installationSecret(config, db, 'WEBHOOK_SECRET');

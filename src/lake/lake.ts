@@ -124,6 +124,7 @@ export {
   writeDataFiles,
 } from './parquet/writer.ts';
 export { governedTables, policyOfTable } from './policies/decide.ts';
+export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
 export { configuredPolicies, type Policies, readPolicies } from './policies/policies.ts';
 export { reviewConfiguredPolicies } from './policies/review.ts';

@@ -1,4 +1,5 @@
 import type { Undone } from '../platform/journal/undone.ts';
+import { ObjectNotFoundError } from '../platform/store/store.ts';
 import { formatTableName } from './iceberg/catalog.ts';
 import {
   declaredPersonal,
@@ -43,6 +44,14 @@ const findAbandoned = async (
   return last && { metadata: await readMetadata(store, `${store.url}/${last.key}`), at: last.lastModified };
 };
 
+const isMissingObject = (error: unknown): boolean =>
+  error instanceof ObjectNotFoundError || (error instanceof Error && isMissingObject(error.cause));
+
+const nullIfMissing = (error: unknown): null => {
+  if (isMissingObject(error)) return null;
+  throw error;
+};
+
 /** Those who are among both. */
 const commonReaders = (one: Readers, other: Readers): Readers => {
   if (one === 'lake' || other === 'admin') return other;
@@ -53,47 +62,44 @@ const commonReaders = (one: Readers, other: Readers): Readers => {
 
 const strictness = { clear: 0, masked: 1, hidden: 2 };
 
-/** Declares the columns personal again that were masked or hidden later, and ends a declassification that had ended. */
-const protectAgain = async (
-  lake: Lake,
-  { name, metadata: { properties } }: Table,
-  later: { metadata: TableMetadata; at: Date },
-): Promise<Undone[]> => {
+/** The properties that mask or hide again the columns that `later` does, and end a declassification that it had ended. */
+const missingProtection = (
+  { properties }: TableMetadata,
+  later: TableMetadata,
+): Record<string, string | null> | undefined => {
   const current = new Map(declaredPersonal(properties));
-  const stricter = declaredPersonal(later.metadata.properties).filter(
+  const stricter = declaredPersonal(later.properties).filter(
     ([column, { shown }]) => strictness[shown] > strictness[current.get(column)?.shown ?? 'clear'],
   );
-  const isReclassified =
-    declassifiedProperty in properties && !(declassifiedProperty in later.metadata.properties);
-  if (stricter.length === 0 && !isReclassified) return [];
-  const id = formatTableName(name);
-  await setProperties(lake, id, {
+  const isReclassified = declassifiedProperty in properties && !(declassifiedProperty in later.properties);
+  if (stricter.length === 0 && !isReclassified) return undefined;
+  return {
     ...(stricter.length > 0 && {
       [personalProperty]: JSON.stringify(Object.fromEntries([...current, ...stricter])),
     }),
     ...(isReclassified && { [declassifiedProperty]: null }),
-  });
-  return [
-    {
-      area: null,
-      kind: 'readers',
-      id,
-      at: later.at.toISOString(),
-      reapplied: true,
-      text: 'columns protected',
-    },
-  ];
+  };
+};
+
+/** A table's metadata as the restore left it, before any process narrowed it. */
+const restoredMetadata = async ({ store }: Lake, { metadata }: Table, at: Date): Promise<TableMetadata> => {
+  const restored = metadata['metadata-log']?.findLast((each) => each['timestamp-ms'] <= +at);
+  return restored && metadata['last-updated-ms'] > +at
+    ? ((await readMetadata(store, restored['metadata-file']).catch(nullIfMissing)) ?? metadata)
+    : metadata;
 };
 
 /**
  * After a restore: narrows each table's readers to those that it still had at the end of the abandoned history. Readers
  * are a property of the table's metadata, whose later files are still in the store, so they need no journal entry.
  * @param undeclared who reads a table that declares no readers
+ * @param except a table to leave as it is
  */
 export const narrowUndoneReaders = async (
   lake: Lake,
   period: Period,
   undeclared: Readers,
+  except?: string,
 ): Promise<Undone[]> => {
   const readersOf = ({ properties }: TableMetadata): Readers => {
     const declared = declaredReaders(properties);
@@ -101,17 +107,27 @@ export const narrowUndoneReaders = async (
   };
   const undone: Undone[] = [];
   for (const name of (await listTables(lake)).map(formatTableName)) {
-    const table = await findTable(lake, name);
+    if (name === except) continue;
+    // Nobody can read a table whose metadata is gone. Reconciliation reports it.
+    const table = await findTable(lake, name).catch(nullIfMissing);
     const later = table && (await findAbandoned(lake, table, period));
     if (!table || later?.metadata['table-uuid'] !== table.metadata['table-uuid']) continue;
-    undone.push(...(await protectAgain(lake, table, later)));
-    const [before, wanted] = [readersOf(table.metadata), readersOf(later.metadata)];
-    if (formatReaders(before) === formatReaders(wanted)) continue;
-    const common = formatReaders(commonReaders(before, wanted));
-    if (common !== formatReaders(before)) await setProperties(lake, name, { [readersProperty]: common });
+    const [current, wanted] = [readersOf(table.metadata), readersOf(later.metadata)];
+    const common = formatReaders(commonReaders(current, wanted));
+    const changes = {
+      ...missingProtection(table.metadata, later.metadata),
+      ...(common !== formatReaders(current) && { [readersProperty]: common }),
+    };
+    if (Object.keys(changes).length > 0) await setProperties(lake, name, changes);
+
+    const restored = await restoredMetadata(lake, table, period.until);
+    const change = { area: null, kind: 'readers', id: name, at: later.at.toISOString() } as const;
+    if (missingProtection(restored, later.metadata))
+      undone.push({ ...change, reapplied: true, text: 'columns protected' });
+    if (formatReaders(readersOf(restored)) === formatReaders(wanted)) continue;
     const reapplied = common === formatReaders(wanted);
     const text = `changed to ${formatReaders(wanted)}${reapplied ? '' : `; now ${common}, until the table is written again`}`;
-    undone.push({ area: null, kind: 'readers', id: name, at: later.at.toISOString(), reapplied, text });
+    undone.push({ ...change, reapplied, text });
   }
   return undone;
 };

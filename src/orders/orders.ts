@@ -35,7 +35,7 @@ export {
   ordersOfPerson,
   type PersonsOrder,
 } from './erasure.ts';
-export { personIds } from './person-ids.ts';
+export { personIds, personIdsFromKeys } from './person-ids.ts';
 export { releaseLostUses } from './restore/limit-uses.ts';
 export { replayOrders } from './restore/replay.ts';
 export { reviewRoutes } from './review/routes.ts';

@@ -9,5 +9,6 @@ export { removeEndedReportFiles } from './erased-reports.ts';
 export { reportKinds } from './kinds/kinds.ts';
 export { openReportMaker, reportLimits } from './rendering/open-renderer.ts';
 export { produceReport } from './rendering/render.ts';
+export { replayDeletedSchedules } from './requests/deleted-schedules.ts';
 export { liveReports } from './requests/live.ts';
 export { parseReportRequest } from './requests/parse.ts';

@@ -9,6 +9,9 @@ import {
   secretNames,
 } from '../../platform/security/installation-secrets.ts';
 
+const keepPrevious =
+  '\nKeep the earlier value, and give it to them as PREVIOUS_PERSON_ID_KEYS: a restore to an earlier time needs it.';
+
 /** Registers `lastro secrets`, which manages the secrets shared by all processes of an installation. */
 export const register: RegisterCommands = (program, context) => {
   const secrets = program
@@ -50,7 +53,7 @@ Examples:
         context,
         json,
         { name },
-        `Registered the new ${name}. Processes that start from now on must use it.`,
+        `Registered the new ${name}. Processes that start from now on must use it.${name === 'PERSON_ID_KEY' ? keepPrevious : ''}`,
       );
     });
 };

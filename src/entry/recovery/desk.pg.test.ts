@@ -12,6 +12,7 @@ import {
 import { type Desk, eventually, openDesk } from '../../../test/services/desk.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import { ensureTable, loadTable } from '../../lake/lake.ts';
+import { grantedTables } from '../../lake/policies/data-access.ts';
 import { revokeAnswer } from '../../mandates/store/answers.ts';
 import { loadWithCutOff } from '../../models/versions/cut-off.ts';
 import { currentRoles } from '../../models/versions/roles.ts';
@@ -20,6 +21,7 @@ import { expireSegments } from '../../platform/journal/expiry.ts';
 import { openJournal, readSegment } from '../../platform/journal/journal.ts';
 import { isBehind, segmentFolder } from '../../platform/journal/state.ts';
 import { hasUnpublishedEntries } from '../../platform/journal/watch.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
 import { installationSecret, newSecrets } from '../../platform/security/installation-secrets.ts';
 import type { Reconciliation } from './reconciliation.ts';
 
@@ -30,11 +32,13 @@ let snapshots: Snapshots;
 let desk: Desk | undefined;
 let area: AreaClient;
 let leaked: string;
+let leakedIdKey: string;
+let startWithLeakedKey: unknown;
 let keys: Record<'open' | 'withdrawn' | 'signed' | 'undecided' | 'lostSigned' | 'lostOpen', string>;
 
-const start = async (worker = true): Promise<Desk> => {
+const start = async (worker = true, env = {}): Promise<Desk> => {
   const database = { pool: site.pool(), url: snapshots.url(), drop: async () => {} };
-  desk = await openDesk({ worker, database, env: { ...site.env, PARTNERS_URL: '' } });
+  desk = await openDesk({ worker, database, env: { ...site.env, PARTNERS_URL: '', ...env } });
   area = await areaClient(desk);
   return desk;
 };
@@ -69,6 +73,14 @@ beforeAll(async () => {
      VALUES ('apr_1', $1, 'rev_1', $2, 'JUR01', 'sign_credit_contract', '{}', 'ana', now())`,
     [other.cnpj, signed.orderKey],
   );
+  await site.pool().query(
+    `INSERT INTO acessos_dados VALUES
+       ('acc_1', 'portal', 'bia', 'dados.narrowed', 'audit', 'x', now() + interval '1 day', 'concedido', now(), 'ana', now());
+     INSERT INTO relatorios_programados VALUES
+       ('sch_1', 'portal', 'bia', '{}', '{}', 'day', 1, now() + interval '1 day', now() + interval '9 days');
+     INSERT INTO usuarios_portal VALUES ('bia', 'Bia', now());
+     INSERT INTO sessoes_portal VALUES ('session', 'bia', 'x', now(), now() + interval '1 day')`,
+  );
   await stop();
   await start(false);
   const undecided = await area.place(other);
@@ -78,9 +90,18 @@ beforeAll(async () => {
   await start();
   await eventually('a decision', async () => (await area.read(undecided.orderKey)).body.verdict ?? undefined);
   for (const { orderKey } of [withdrawn, undecided]) await area.withdraw(orderKey);
-  await area.sign(signed.orderKey, other);
   const lostSigned = await area.order(limited, 60_000);
   await area.sign(lostSigned.orderKey, limited);
+  await stop();
+  // From here on, people have other ids and the journal has another key.
+  leakedIdKey = site.env['PERSON_ID_KEY'] ?? '';
+  site.env['PERSON_ID_KEY'] = (await newSecrets()).PERSON_ID_KEY;
+  site.env['PREVIOUS_PERSON_ID_KEYS'] = leakedIdKey;
+  await site.lastro('secrets', 'accept', 'PERSON_ID_KEY');
+  await start();
+  await area.sign(signed.orderKey, other);
+  await site.pool().query(`UPDATE acessos_dados SET situacao = 'encerrado';
+    DELETE FROM relatorios_programados; DELETE FROM sessoes_portal`);
   const lostOpen = await area.order(limited, 30_000);
   await applyMandates(site, mandatesOf({ suspended: true }));
   await applyMandates(site, { people: [{ cpf: other.cpf, name: 'Helena Prado', deceased: true }] });
@@ -109,6 +130,10 @@ beforeAll(async () => {
     Object.entries(orders).map(([name, { orderKey }]) => [name, orderKey]),
   ) as typeof keys;
   await restore();
+  startWithLeakedKey = await start(false, { PERSON_ID_KEY: leakedIdKey }).then(
+    stop,
+    (error: unknown) => error,
+  );
   await start();
 });
 afterAll(async () => {
@@ -154,6 +179,26 @@ describe('a process that starts on a restored database', () => {
     await expect(installationSecret(config, site.pool(), 'WEBHOOK_SECRET')).rejects.toThrow('does not match');
   });
 
+  it('does not start if it cannot read the journal, as with a replaced PERSON_ID_KEY', () => {
+    expect(String(startWithLeakedKey)).toMatch(/not starting.*PREVIOUS_PERSON_ID_KEYS/);
+  });
+
+  it('keeps table readers narrowed, and access to personal columns ended', async () => {
+    const { metadata } = await site.withLake((lake) => loadTable(lake, 'dados.narrowed'));
+    expect(metadata.properties['lastro.readers']).toBe('areas:JUR01');
+    expect(metadata.properties['lastro.personal']).toContain('hidden');
+    expect(await grantedTables(site.pool(), { clientId: 'portal', subject: 'bia' }, new Date())).toEqual(
+      new Set(),
+    );
+  });
+
+  it.each(['relatorios_programados', 'sessoes_portal'])(
+    'does not bring back the rows of %s',
+    async (table) => {
+      expect((await site.pool().query(`SELECT FROM ${table}`)).rowCount).toBe(0);
+    },
+  );
+
   it('keeps an approval revoked, a model rolled back and its cut-off raised', async () => {
     const db = site.pool();
     expect((await db.query('SELECT FROM respostas_revisao WHERE revogada_em IS NULL')).rowCount).toBe(0);
@@ -175,6 +220,7 @@ describe('the reconciliation', () => {
         ...[keys.lostSigned, keys.lostOpen].map((id) => `JUR01 ${id} false`),
         ...['CRD01 giro true', 'CRD01 giro true', 'null WEBHOOK_SECRET true', `null ${aurora.cnpj} false`],
         ...['null dados.narrowed true', 'null dados.narrowed true', 'null dados.widened false'],
+        ...['null dados.narrowed true', 'null PERSON_ID_KEY true'],
       ].sort(),
     );
     expect(reconciliation).toMatchObject({ finished: true, unconfirmedMandates: 1 });
@@ -218,6 +264,24 @@ describe('afterwards', () => {
     const { verdict, orderKey } = await area.order(limited, 20_000);
     expect(verdict).toBe('quorum');
     expect((await release(orderKey)).exitCode).toBe(1);
+  });
+
+  it('reports how long a change has waited for the store', async () => {
+    const waited = async (): Promise<number> => {
+      const metrics = await (await fetch(`${desk?.url}/metrics`)).text();
+      return Number(/^lastro_journal_unpublished_seconds\S* (.+)$/m.exec(metrics)?.[1]);
+    };
+    await transaction(site.pool(), async (tx) => {
+      // Publication waits for this lock.
+      await tx.query('SELECT FROM recovery_state FOR UPDATE');
+      await site
+        .pool()
+        .query(
+          `INSERT INTO journal_entries (kind, body, created_at) VALUES ('desk.test', '{}', now() - interval '2 minutes')`,
+        );
+      await expect.poll(waited).toBeGreaterThan(119);
+    });
+    await expect.poll(waited).toBeLessThan(60);
   });
 
   it("the journal names no person, and only the desk's segments expire", async () => {

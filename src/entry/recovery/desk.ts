@@ -1,16 +1,22 @@
+import { archivedOrdersTable } from '../../archive/archive.ts';
+import { type Lake, narrowUndoneReaders, openConfiguredLake, replayEndedAccess } from '../../lake/lake.ts';
 import { replayMandates } from '../../mandates/mandates.ts';
 import { replayModels } from '../../models/models.ts';
-import { replayOrders } from '../../orders/orders.ts';
+import { personIdsFromKeys, replayOrders } from '../../orders/orders.ts';
+import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
+import { endRestoredSessions } from '../../platform/http/session/store.ts';
 import { recentEntryDays } from '../../platform/journal/expiry.ts';
-import { type Journal, openJournal } from '../../platform/journal/journal.ts';
+import { type Journal, openJournal, readingSecrets } from '../../platform/journal/journal.ts';
 import type { Backlog } from '../../platform/journal/replay.ts';
 import { replayRotations } from '../../platform/journal/secrets.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { watchJournal } from '../../platform/journal/watch.ts';
 import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
 import { openConfiguredLinks } from '../../platform/store/configured-links.ts';
+import { replayDeletedSchedules } from '../../reports/reports.ts';
 
 export type DeskReplayDeps = OutboxDeps & { readonly journal: Journal; readonly clock: () => Date };
 
@@ -23,12 +29,30 @@ export const replayDesk = async (
   backlog: Backlog,
 ): Promise<Undone[]> => {
   const deps = { ...rest, db: journal.db };
+  const rotations = await replayRotations(journal, backlog);
+  // Refuses a PERSON_ID_KEY that was replaced, or that is another installation's.
+  const idOf = personIdsFromKeys(await journal.secret(), await readingSecrets(journal));
+  await endRestoredSessions(journal.db);
+  await replayDeletedSchedules(journal.db, backlog);
   return [
-    ...(await replayRotations(journal, backlog)),
+    ...rotations,
+    ...(await replayEndedAccess(journal.db, backlog)),
     ...(await replayMandates(journal, backlog)),
-    ...(await replayOrders(deps, backlog)),
+    ...(await replayOrders({ ...deps, idOf }, backlog)),
     ...(await replayModels(deps, backlog)),
   ];
+};
+
+/** Narrows again the readers of the tables of a database that awaits reconciliation. Idempotent. */
+export const narrowReaders = async (
+  { config, db, lake }: { config: Config; db: Db; lake: Lake },
+  except?: string,
+): Promise<Undone[]> => {
+  const { rows } = await db.query<{ since: Date; until: Date }>(
+    `SELECT coalesce((SELECT max(created_at) FROM journal_segments), created_at) AS since, behind_since AS until
+     FROM recovery_state WHERE behind_since IS NOT NULL`,
+  );
+  return rows[0] ? narrowUndoneReaders(lake, rows[0], config.LAKE_DEFAULT_READERS, except) : [];
 };
 
 type ProcessParts = GaugeDeps & Pick<DeskReplayDeps, 'jobs' | 'clock'> & Pick<Journal, 'db' | 'store'>;
@@ -48,7 +72,13 @@ export const keepJournal = async (config: Config, parts: ProcessParts): Promise<
   const { close } = await watchJournal(journal, {
     ...parts,
     keepDays: recentEntryDays(config.BACKUP_KEEP_DAYS),
-    replay: (backlog) => replayDesk({ journal, jobs, clock, sqsUrl: config.MESSAGES_SQS_URL }, backlog),
+    replay: async (backlog) => {
+      await replayDesk({ journal, jobs, clock, sqsUrl: config.MESSAGES_SQS_URL }, backlog);
+      // Only reconciliation may commit to the archive's table, which it rolls forward.
+      await withOpened(openConfiguredLake({ config, pool: db, clock }), ({ lake }) =>
+        narrowReaders({ config, db, lake }, archivedOrdersTable),
+      );
+    },
   });
   try {
     // The store was opened with this secret before the journal could be read.

@@ -13,6 +13,7 @@ import {
   type Journal,
   publishJournal,
   subjectHasher,
+  subjectHashes,
 } from '../../platform/journal/journal.ts';
 import { type Backlog, bodiesOf } from '../../platform/journal/replay.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
@@ -178,14 +179,14 @@ export const replayLakeErasures = async (
 ): Promise<() => Promise<void>> => {
   const erasures = bodiesOf(backlog, entryKind).map((body) => entryShape.parse(body));
   if (erasures.length === 0) return async () => {};
-  const [hashOf, wanted] = [
-    await subjectHasher(opened.journal),
+  const [hashesOf, wanted] = [
+    await subjectHashes(opened.journal),
     new Set(erasures.map(({ subject }) => subject)),
   ];
   const cpfs = new Map<string, string>();
   await withLakeDeps(opened, async (deps) => {
     for await (const batch of declaredCpfs(deps))
-      for (const cpf of batch) if (wanted.has(hashOf(cpf))) cpfs.set(hashOf(cpf), cpf);
+      for (const cpf of batch) for (const hash of hashesOf(cpf)) if (wanted.has(hash)) cpfs.set(hash, cpf);
   });
   const replay = (keepsSnapshots: boolean): Promise<void> =>
     withLakeDeps(opened, async (deps) => {
@@ -215,7 +216,7 @@ const skippedTables = [
 const findSubjects = async (journal: Journal, wanted: ReadonlySet<string>): Promise<Map<string, string>> => {
   const found = new Map<string, string>();
   if (wanted.size === 0) return found;
-  const hashOf = await subjectHasher(journal);
+  const hashesOf = await subjectHashes(journal);
   const { rows: tables } = await journal.db.query<{ name: string }>(
     `SELECT relname AS name FROM pg_class
      WHERE relkind = 'r' AND relnamespace = current_schema()::regnamespace AND relname <> ALL ($1)
@@ -234,10 +235,8 @@ const findSubjects = async (journal: Journal, wanted: ReadonlySet<string>): Prom
       while (found.size < wanted.size) {
         const { rows } = await tx.query<{ value: string }>('FETCH 50000 FROM candidates');
         if (rows.length === 0) break;
-        for (const value of new Set(rows.map((row) => row.value))) {
-          const hash = hashOf(value);
-          if (wanted.has(hash)) found.set(hash, value);
-        }
+        for (const value of new Set(rows.map((row) => row.value)))
+          for (const hash of hashesOf(value)) if (wanted.has(hash)) found.set(hash, value);
       }
       await tx.query('CLOSE candidates');
     }

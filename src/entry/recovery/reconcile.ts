@@ -8,7 +8,6 @@ import {
   checkTables,
   jdbcCatalog,
   type Lake,
-  narrowUndoneReaders,
   openConfiguredLake,
   parseTableName,
   releaseUndoneTables,
@@ -27,6 +26,7 @@ import {
   completeReplay,
   readBacklog,
   replayWithdrawals,
+  unreadableText,
 } from '../../platform/journal/replay.ts';
 import { findForeignStore, markBehind } from '../../platform/journal/state.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
@@ -36,7 +36,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import type { ReconcileRequest } from '../../recovery/contract.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { replayDesk } from './desk.ts';
+import { narrowReaders, replayDesk } from './desk.ts';
 import { replayErasures, replayLakeErasures } from './erasure.ts';
 import { type Reconciliation, reconciliationText } from './reconciliation.ts';
 
@@ -82,7 +82,7 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     const finished = writesStore && (acceptLoss || problems.length === 0);
     const droppedTables = finished ? unreadable.map(({ table }) => table) : [];
     await dropFromCatalog(pool, droppedTables);
-    if (finished) undone.push(...(await narrowReaders(request, lake)));
+    if (writesStore) undone.push(...(await narrowReaders({ config, db: pool, lake })));
     const undoneTables = finished ? await releaseAbandonedFiles(pool, lake) : [];
     const tables = {
       readable: checks.length - unreadable.length,
@@ -145,14 +145,6 @@ const replayWithJobs = async (
   );
 };
 
-const narrowReaders = async ({ config, pool }: ReconcileRequest, lake: Lake): Promise<Undone[]> => {
-  const { rows } = await pool.query<{ since: Date; until: Date }>(
-    `SELECT coalesce((SELECT max(created_at) FROM journal_segments), created_at) AS since, behind_since AS until
-     FROM recovery_state`,
-  );
-  return rows[0] ? narrowUndoneReaders(lake, rows[0], config.LAKE_DEFAULT_READERS) : [];
-};
-
 const journalProblems = async (
   journal: Journal,
   { segments, unreadable }: Backlog,
@@ -166,7 +158,7 @@ const journalProblems = async (
       ? [`the journal keeps changes to orders and mandates for ${days} days, and this database is older`]
       : []),
     ...(foreign === undefined ? [] : [foreign]),
-    ...unreadable.map((id) => `journal segment ${id} is damaged, or was written with another PERSON_ID_KEY`),
+    ...unreadable.map(unreadableText),
   ];
 };
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { type Journal, subjectHasher, unpublishedEntries } from '../../platform/journal/journal.ts';
+import { type Journal, subjectHashes, unpublishedEntries } from '../../platform/journal/journal.ts';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
@@ -26,11 +26,11 @@ const recordsEntry = z.object({
 type Change = { kind: string; key: string | undefined; sha256: string | null; at: string };
 
 const findPeople = async (journal: Journal): Promise<Map<string, string>> => {
-  const hashOf = await subjectHasher(journal);
+  const hashesOf = await subjectHashes(journal);
   const { rows } = await journal.db.query<{ cpf: string }>(
     'SELECT DISTINCT documento AS cpf FROM pessoas_mandato',
   );
-  return new Map(rows.map(({ cpf }) => [hashOf(cpf), cpf]));
+  return new Map(rows.flatMap(({ cpf }) => hashesOf(cpf).map((hash) => [hash, cpf])));
 };
 
 /** The last state of each record, including what was confirmed in this database while it could not publish. */
@@ -43,11 +43,12 @@ const newestChanges = async (journal: Journal, backlog: Backlog): Promise<Change
   ]
     .sort((one, next) => one.at.localeCompare(next.at))
     .flatMap(({ records, at }) => records.map((record) => ({ ...record, at })));
-  const newest = [
-    ...new Map(changes.map((each) => [`${each.kind} ${each.key ?? each.subject}`, each])).values(),
-  ];
-  const people = newest.some(({ subject }) => subject) ? await findPeople(journal) : undefined;
-  return newest.map(({ subject, key, ...change }) => ({ ...change, key: key ?? people?.get(subject ?? '') }));
+  const people = changes.some(({ subject }) => subject) ? await findPeople(journal) : undefined;
+  // A rotation gives a person another hash, so records are told apart by their keys where those are known.
+  const newest = new Map<string, Change>();
+  for (const { subject = '', key = people?.get(subject), ...change } of changes)
+    newest.set(`${change.kind} ${key ?? subject}`, { ...change, key });
+  return [...newest.values()];
 };
 
 /** Powers, platforms and signature methods are only listed: every order reads them. */

@@ -108,7 +108,8 @@ const usesSql = prepared(
      SELECT empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em FROM usos_de_limite
      WHERE empresa = ANY ($1) AND envelope_id IS DISTINCT FROM $3
      UNION ALL SELECT empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em FROM anterior
-     UNION ALL SELECT empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em FROM lost_limit_uses WHERE empresa = ANY ($1)
+     UNION ALL SELECT empresa, coalesce($6::jsonb->>pessoa_id, pessoa_id), poder, outro_poder, canal, produto, valor_centavos, em
+       FROM lost_limit_uses WHERE empresa = ANY ($1)
    )
    SELECT empresa AS company, pessoa_id AS person, poder AS power, outro_poder AS "otherPower", canal AS channel, produto AS product,
      coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('day', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS day,
@@ -147,7 +148,11 @@ export const readUses = async (
   });
   if (users.length === 0) return [];
   const given = [limitedCompanies(facts), at, orderKey ?? null, signedAt ?? null, JSON.stringify(users)];
-  return (await db.query<LimitUse>(usesSql(given))).rows;
+  // A lost order has no participants, so after a rotation of the key only the earlier id leads to its person.
+  const currentIds = limitsOf(facts).flatMap(({ person }) =>
+    (idOf.others?.(person) ?? []).map((other) => [other, idOf(person)]),
+  );
+  return (await db.query<LimitUse>(usesSql([...given, JSON.stringify(Object.fromEntries(currentIds))]))).rows;
 };
 
 /**

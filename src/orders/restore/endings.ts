@@ -3,6 +3,7 @@ import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
 import { readActing } from '../assembly/limit-charges.ts';
 import { endWithoutVerdict } from '../cancellation.ts';
+import type { PersonIds } from '../person-ids.ts';
 import { type CloseDeps, closeSigning, type Ending } from '../signing/close.ts';
 import { readSigning, withdrawalCauses } from '../signing/state.ts';
 
@@ -19,6 +20,27 @@ export type Ended = z.output<typeof endedEntry>;
 
 /** The state that an entry records, in the API's words. */
 export const stateOf = ({ event }: Ended): string => (event === 'not_signed' ? 'withdrawn' : event);
+
+export type ReplayDeps = CloseDeps & { readonly idOf: PersonIds };
+
+/** Names the signers by the ids of the restored decision, which may have been made with another PERSON_ID_KEY. */
+const withRestoredIds = async (tx: Tx, idOf: PersonIds, ended: Ended): Promise<Ended> => {
+  if (ended.signatures.length === 0) return ended;
+  const { rows } = await tx.query<{ id: string; document: string }>(
+    'SELECT pessoa_id AS id, documento AS document FROM participantes WHERE envelope_id = $1',
+    [ended.order],
+  );
+  const restoredIds = new Map<string, string>();
+  for (const { id, document } of rows) {
+    const ids = [idOf(document), ...(idOf.others?.(document) ?? [])];
+    if (ids.includes(id)) for (const other of ids) restoredIds.set(other, id);
+  }
+  const signatures = ended.signatures.map((one) => ({
+    ...one,
+    person: restoredIds.get(one.person) ?? one.person,
+  }));
+  return { ...ended, signatures };
+};
 
 /** Stores the signatures again, for the signers whom the restored decision knows. */
 const restoreSignatures = async (tx: Tx, { order, signatures, endedAt }: Ended): Promise<Ending> => {
@@ -51,14 +73,14 @@ const endingOf = async (tx: Tx, ended: Ended): Promise<Ending> => {
  * Ends an order again, with its message. One that the restored database has not decided is cancelled, or it would be
  * decided and offered for signing again. Returns the state that the order has now; undefined if it does not exist.
  */
-export const endAgain = (deps: CloseDeps, ended: Ended): Promise<string | undefined> =>
+export const endAgain = (deps: ReplayDeps, ended: Ended): Promise<string | undefined> =>
   transaction(deps.db, async (tx) => {
     const order = await readSigning(tx, ended.order, { lock: true });
     if (!order) return undefined;
     const actor = { author: 'lastro', requestId: newId('req', deps.clock()) };
     if (!order.isDecided) await endWithoutVerdict(deps, tx, { order, reason: 'cancelada', ...actor });
     if (order.state !== 'awaiting_signatures') return order.state ?? 'cancelled';
-    const ending = await endingOf(tx, ended);
+    const ending = await endingOf(tx, await withRestoredIds(tx, deps.idOf, ended));
     await closeSigning(deps, tx, ended.order, ending, actor);
     return ending.state;
   });

@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
-import type { CloseDeps } from '../signing/close.ts';
-import { type Ended, endAgain, endedEntry, stateOf } from './endings.ts';
+import { type Ended, endAgain, endedEntry, type ReplayDeps, stateOf } from './endings.ts';
 import { restoreUses, usesEntry } from './limit-uses.ts';
 
 /** The areas of new orders, by their keys. */
@@ -20,7 +19,7 @@ const lostText = (ended: Ended | undefined, usesLimits: boolean): string => {
  * Reapplies the endings of orders and their uses of limits, and lists those with the orders that are gone. Idempotent.
  * Erasures must be reapplied afterwards.
  */
-export const replayOrders = async (deps: CloseDeps, backlog: Backlog): Promise<Undone[]> => {
+export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<Undone[]> => {
   const undone: Undone[] = [];
   // The first ending is the real one. A later one is an earlier reconciliation's, or was made before it.
   const endings = new Map(

@@ -7,7 +7,7 @@ import { newId } from '../../shared/ids.ts';
 import { ExpectedError } from '../cli/errors.ts';
 import type { Config } from '../config.ts';
 import { type Db, transaction } from '../postgres/pool.ts';
-import { installationSecret } from '../security/installation-secrets.ts';
+import { installationSecret, knownPersonIdKeys } from '../security/installation-secrets.ts';
 import type { Store } from '../store/store.ts';
 import { findForeignStore, headKey, recentPrefix, requireCurrentDatabase, segmentFolder } from './state.ts';
 
@@ -21,6 +21,8 @@ export type Journal = {
   readonly store: Store;
   /** The installation's secret, from which the journal's keys are derived. */
   readonly secret: () => Promise<string>;
+  /** The secrets with which entries may have been written, before and after rotations. Default: only `secret`. */
+  readonly knownSecrets?: () => readonly string[];
 };
 
 /** The journal of this installation. Its secret is PERSON_ID_KEY, which is read on first use. */
@@ -30,6 +32,7 @@ export const openJournal = (config: Config, db: Pool, store: Store): Journal => 
     db,
     store,
     secret: async () => (secret ??= await installationSecret(config, db, 'PERSON_ID_KEY')),
+    knownSecrets: () => knownPersonIdKeys(config),
   };
 };
 
@@ -47,13 +50,28 @@ export const addJournalEntry = async (db: Db, kind: string, body: object): Promi
   await db.query('INSERT INTO journal_entries (kind, body) VALUES ($1, $2)', [kind, JSON.stringify(body)]);
 };
 
-const keyFor = async (journal: Journal, purpose: string): Promise<Buffer> =>
-  Buffer.from(hkdfSync('sha256', await journal.secret(), '', `lastro journal ${purpose}`, 32));
+const keyFor = (secret: string, purpose: string): Buffer =>
+  Buffer.from(hkdfSync('sha256', secret, '', `lastro journal ${purpose}`, 32));
 
-/** Returns the keyed hash by which entries name an erased person. */
-export const subjectHasher = async (journal: Journal): Promise<(document: string) => string> => {
-  const key = await keyFor(journal, 'subject');
+/** The secrets with which to read entries. */
+export const readingSecrets = async (journal: Journal): Promise<readonly string[]> => {
+  const known = journal.knownSecrets?.() ?? [];
+  return known.length > 0 ? known : [await journal.secret()];
+};
+
+const hasherOf = (secret: string): ((document: string) => string) => {
+  const key = keyFor(secret, 'subject');
   return (document) => createHmac('sha256', key).update(document).digest('hex');
+};
+
+/** Returns the keyed hash by which new entries name a person. */
+export const subjectHasher = async (journal: Journal): Promise<(document: string) => string> =>
+  hasherOf(await journal.secret());
+
+/** Returns every keyed hash by which stored entries may name a person: one for each secret. */
+export const subjectHashes = async (journal: Journal): Promise<(document: string) => string[]> => {
+  const hashers = (await readingSecrets(journal)).map(hasherOf);
+  return (document) => hashers.map((hashOf) => hashOf(document));
 };
 
 const entrySql = `json_build_object(
@@ -99,10 +117,17 @@ const seal = async (key: Buffer, id: string, entries: readonly JournalEntry[]): 
   return Buffer.concat([Buffer.of(format), iv, cipher.getAuthTag(), sealed]);
 };
 
-/** The entries of a stored segment; undefined if it is damaged or was written with another secret. */
+/** The entries of a stored segment; undefined if it is damaged or was written with an unknown secret. */
 export const readSegment = async (journal: Journal, id: string): Promise<JournalEntry[] | undefined> => {
-  const key = await keyFor(journal, 'encryption');
   const bytes = await (await journal.store.get(`${segmentFolder}${id}`)).bytes();
+  for (const secret of await readingSecrets(journal)) {
+    const entries = unseal(keyFor(secret, 'encryption'), id, bytes);
+    if (entries) return entries;
+  }
+  return undefined;
+};
+
+const unseal = (key: Buffer, id: string, bytes: Uint8Array): JournalEntry[] | undefined => {
   if (bytes[0] !== format) return undefined;
   const [tagAt, dataAt] = [1 + ivBytes, 1 + ivBytes + tagBytes];
   try {
@@ -124,7 +149,7 @@ export const readSegment = async (journal: Journal, id: string): Promise<Journal
  */
 export const publishJournal = async (journal: Journal): Promise<void> => {
   const { db, store } = journal;
-  const key = await keyFor(journal, 'encryption');
+  const key = keyFor(await journal.secret(), 'encryption');
   await requireCurrentDatabase(journal);
   const foreign = await findForeignStore(journal);
   if (foreign !== undefined) throw new ExpectedError(`${foreign}. See docs/runbooks/database-behind.md`, 1);

@@ -15,6 +15,10 @@ export type Backlog = {
   readonly head: string | undefined;
 };
 
+/** Why a segment cannot be read, and what to do about it. */
+export const unreadableText = (id: string): string =>
+  `journal segment ${id} is damaged, or was written with another PERSON_ID_KEY; after a rotation, set PERSON_ID_KEY to the newest value and PREVIOUS_PERSON_ID_KEYS to the earlier ones`;
+
 /** Reads the entries that were published after the state that the database has. */
 export const readBacklog = async (journal: Journal): Promise<Backlog> => {
   const head = await readHead(journal.store);

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../shared/errors.ts';
 import { type CliContext, withOpened } from '../cli/context.ts';
+import { ExpectedError } from '../cli/errors.ts';
 import { type Db, prepared } from '../postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 import { openConfiguredStore } from '../store/configured-store.ts';
 import { expireSegments } from './expiry.ts';
 import { type Journal, openJournal, publishJournal } from './journal.ts';
-import { type Backlog, readBacklog, replayWithdrawals } from './replay.ts';
+import { type Backlog, readBacklog, replayWithdrawals, unreadableText } from './replay.ts';
 import { isBehind } from './state.ts';
 
 /** Poll interval for new entries. Including the write, an entry reaches the store within a second. */
@@ -27,6 +28,7 @@ export type WatchJournalDeps = Omit<GaugeDeps, 'db'> & {
  * Keeps the journal current in a long-running process: publishes new entries, writes a checkpoint about once
  * a minute, and deletes expired segments. If the database is older than the store, it replays access
  * withdrawals and other urgent entries before the process serves requests.
+ * @throws ExpectedError if the database is older and the entries cannot all be read and replayed
  */
 export const watchJournal = async (
   journal: Journal,
@@ -34,23 +36,27 @@ export const watchJournal = async (
 ): Promise<{ readonly close: () => Promise<void> }> => {
   const { db } = journal;
   watchBehind({ db, metrics, log });
+  watchUnpublished({ db, metrics, log });
   const closing = new AbortController();
   const pause = (ms: number): Promise<void> =>
     sleep(ms, undefined, { ref: false, signal: closing.signal }).catch(() => {});
   let depth: 'head' | 'all' = 'all';
   let replayed: Promise<void> | undefined;
+  let replayFailure: unknown;
   let checkAt = 0;
   const replayBacklog = async (): Promise<void> => {
     const backlog = await readBacklog(journal);
     await replayWithdrawals(db, backlog);
     await replay(backlog);
+    const [unreadable] = backlog.unreadable;
+    if (unreadable !== undefined) throw new Error(unreadableText(unreadable));
   };
   const check = async (): Promise<void> => {
     if (await isBehind(journal, depth)) {
       log.error('the database is older than the object store; run `lastro database restored`');
       replayed ??= replayBacklog();
       await replayed.catch((error: unknown) => {
-        replayed = undefined;
+        [replayed, replayFailure] = [undefined, error];
         throw error;
       });
     } else {
@@ -79,6 +85,7 @@ export const watchJournal = async (
   await Promise.race([running, pause(startupWaitMs)]);
   // A database that is known to be restored is not served before the replay has ended, however long that takes.
   if (replayed) await running;
+  if (replayFailure !== undefined) throw notReplayed(replayFailure);
   const repeat = async (): Promise<void> => {
     for (await pause(await running); !closing.signal.aborted; await pause(await running)) running = attempt();
   };
@@ -92,6 +99,13 @@ export const watchJournal = async (
   };
 };
 
+const notReplayed = (cause: unknown): ExpectedError =>
+  new ExpectedError(
+    `not starting: the database was restored, and later revocations and withdrawals could not all be applied again (${messageOf(cause)}). Run \`lastro database restored --reason TEXT\`; see docs/runbooks/database-behind.md`,
+    1,
+    { cause },
+  );
+
 const watchBehind = (deps: GaugeDeps): void =>
   queriedGauge(
     deps,
@@ -100,6 +114,18 @@ const watchBehind = (deps: GaugeDeps): void =>
       help: '1 if the database is older than the object store and has not been reconciled with it.',
     },
     'SELECT (behind_since IS NOT NULL)::int AS value FROM recovery_state',
+  );
+
+/** A store that has vanished or hangs returns no errors that could be counted. */
+const watchUnpublished = (deps: GaugeDeps): void =>
+  queriedGauge(
+    deps,
+    {
+      name: 'lastro_journal_unpublished_seconds',
+      help: 'Age of the oldest change that has not reached the journal in the object store.',
+    },
+    `SELECT coalesce(extract(epoch FROM now() - min(entry.created_at)), 0)::float8 AS value
+     FROM journal_entries entry, recovery_state WHERE behind_since IS NULL`,
   );
 
 /** A process does not publish just after another has, so more processes do not write more segments. */

@@ -65,7 +65,7 @@ export const prepareCluster = async (target: Cluster, log: (line: string) => voi
   await makeHome(home);
   const found = await clusterVersion(target);
   if (found === undefined) {
-    log('creating the database (first start)');
+    log(`creating the database (first start) in ${home}`);
     await makeDatabaseFolder(home, (aside) => makeCluster(target, aside)).catch(async (error: unknown) => {
       const wasFaster = ['ENOTEMPTY', 'EEXIST'].includes(codeOf(error)) && (await clusterVersion(target));
       if (!wasFaster) throw explain(error, home);

@@ -21,7 +21,7 @@ const texts = {
   PERSON_ID_KEY: {
     file: 'person-id-key',
     make: hexKey,
-    loss: 'stored person ids will no longer match, and the existing journal will be unreadable',
+    loss: 'stored person ids will no longer match, and a restore to an earlier time will not be able to read the journal',
   },
   LINK_SECRET: { file: 'link-secret', make: hexKey, loss: 'existing download links will stop working' },
 };
@@ -143,6 +143,19 @@ export const installationSecret = async (
   const secret = await readText(config, name, { registered: await isRegistered(db, name) });
   await check(db, name, [fingerprint(name, secret)]);
   return secret;
+};
+
+/**
+ * Every value of PERSON_ID_KEY that this process has: the setting, the file in LASTRO_HOME, and the previous ones. They
+ * are not checked against the database, which after a restore may not know the newest. Use them only to read.
+ */
+export const knownPersonIdKeys = (
+  config: Pick<Config, 'PERSON_ID_KEY' | 'PREVIOUS_PERSON_ID_KEYS' | 'LASTRO_HOME'>,
+): string[] => {
+  const path = join(config.LASTRO_HOME, texts.PERSON_ID_KEY.file);
+  const inHome = existsSync(path) ? readFileSync(path, 'utf8').trim() : undefined;
+  const keys = [config.PERSON_ID_KEY, inHome, ...(config.PREVIOUS_PERSON_ID_KEYS ?? [])];
+  return [...new Set(keys.flatMap((key) => key || []))];
 };
 
 /**

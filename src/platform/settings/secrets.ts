@@ -18,6 +18,19 @@ export const secretsTopic = {
       schema: hexKey.optional(),
       secret: true,
     },
+    PREVIOUS_PERSON_ID_KEYS: {
+      about:
+        'Comma-separated earlier values of PERSON_ID_KEY. They are only read: a restore to a time before a rotation needs them for the journal.',
+      schema: z
+        .string()
+        .transform((text) => text.split(',').map((part) => part.trim()))
+        .refine(
+          (keys) => keys.every((key) => hexKey.safeParse(key).success),
+          'expected keys of 64 lower-case hexadecimal digits, separated by commas',
+        )
+        .optional(),
+      secret: true,
+    },
     WEBHOOK_SECRET: {
       about: `Key that signs webhooks (Standard Webhooks).${generated}`,
       schema: z

@@ -135,3 +135,8 @@ export const endSessions = (
       detail: { everywhere },
     });
   });
+
+/** Ends the sessions that a restore brought back, since their users may have ended them after the restored time. */
+export const endRestoredSessions = async (db: Pool): Promise<void> => {
+  await db.query('DELETE FROM sessoes_portal USING recovery_state WHERE criada_em < behind_since');
+};
