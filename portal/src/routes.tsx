@@ -113,7 +113,7 @@ const tree = root.addChildren([
   page('/empresas/nova', 'mandates:write', editCompany, 'cnpj'),
   page('/empresas/planilha', 'mandates:write', companySheet),
   page('/empresas/alteracoes/$changeId', 'mandates:read', companyChange),
-  page('/empresas/$cnpj', 'mandates:read', company, 'dia'),
+  page('/empresas/$cnpj', 'mandates:read', company, 'dia', 'leitura'),
   page('/empresas/$cnpj/editar', 'mandates:write', editCompany),
   page('/laboratorio', 'quorum:decide', laboratory),
   page('/consorcios', 'consorcios:read', consorcios),

@@ -1917,6 +1917,13 @@ export type MandateCompany = {
   documents?: string[];
 };
 
+export type MandateEntryState = {
+  state: 'not_started' | 'in_force' | 'extended' | 'unconfirmed' | 'expired' | 'revoked';
+  from: string | null;
+  until: string | null;
+  revokedAt: string | null;
+};
+
 export type SigningRow = {
   power: string | null;
   channel: string | null;
@@ -1929,12 +1936,33 @@ export type SigningRow = {
   needs: string[];
 };
 
+export type MergedSigningRow = {
+  powers: string[] | null;
+  channels: string[] | null;
+  products: string[] | null;
+  amount: { from: number; upTo: number | null } | null;
+  outcome: 'quorum' | 'needs_approval' | 'needs_review' | 'forbidden' | 'nobody';
+  combinations: string[][];
+  total: number;
+  conditional: string[][];
+  needs: string[];
+};
+
 export type CompanyMandate = {
   version: number;
   day: string;
+  reading: 'stored' | 'known';
+  isBeforeRecord: boolean;
   record: MandateCompany;
+  states: {
+    people: MandateEntryState[];
+    instruments: MandateEntryState[];
+    rules: MandateEntryState[];
+    approvals: MandateEntryState[];
+  };
   names: Record<string, string>;
   signing: SigningRow[];
+  mergedSigning: MergedSigningRow[];
   isWhole: boolean;
   lapses: {
     day: string;
@@ -2885,7 +2913,10 @@ export type Api = {
       }[];
     };
   };
-  'GET /v1/mandates/companies/{cnpj}': { query: { day?: string }; answer: CompanyMandate };
+  'GET /v1/mandates/companies/{cnpj}': {
+    query: { day?: string; reading?: 'stored' | 'known' };
+    answer: CompanyMandate;
+  };
   'GET /v1/mandates/areas': { answer: { items: { version: number; record: MandateArea }[] } };
   'GET /v1/mandates/companies/{cnpj}/documents/{sha256}': { answer: Response };
   'POST /v1/mandates/people/lookup': {
@@ -2919,6 +2950,10 @@ export type Api = {
       area: { stored: string | null; pending: string | null };
       company: { stored: string | null; pending: string | null };
     };
+  };
+  'GET /v1/mandates/companies/{cnpj}/statement': {
+    query: { day?: string; reading?: 'stored' | 'known'; format?: 'pdf' | 'xlsx' };
+    answer: Response;
   };
   'GET /v1/mandates/changes': {
     query: { status?: 'pending' | 'approved' | 'rejected'; cursor?: string };
@@ -2954,7 +2989,12 @@ export type Api = {
   'GET /v1/mandates/templates': { answer: { items: MandateTemplate[] } };
   'POST /v1/mandates/changes/signing': {
     body: { company: MandateCompany };
-    answer: { names: Record<string, string>; signing: SigningRow[]; isWhole: boolean };
+    answer: {
+      names: Record<string, string>;
+      signing: SigningRow[];
+      mergedSigning: MergedSigningRow[];
+      isWhole: boolean;
+    };
   };
   'GET /v1/mandates/changes/{changeId}': { answer: MandateChange };
   'POST /v1/mandates/changes/{changeId}/approve': { body: { digest: string }; answer: MandateChangeSummary };

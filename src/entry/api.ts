@@ -77,16 +77,17 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
     publicJwks(await loadSigningKeys({ ...signingKeysFile(config), createIfAbsent: false }));
   try {
     await sessionRoutes({ ...sessions, authenticate })(app);
+    const documentSigner = await watchDocumentSigner({
+      ...parts,
+      // Without this setting the secrets are in LASTRO_HOME, which all processes then share.
+      shared: config.PERSON_ID_KEY ? { store: parts.store.store, secret: config.PERSON_ID_KEY } : undefined,
+    });
     await orderRoutes({
       ...parts.orders,
       decisions,
       keys: parts.keys,
       jwks,
-      documentSigner: await watchDocumentSigner({
-        ...parts,
-        // Without this setting the secrets are in LASTRO_HOME, which all processes then share.
-        shared: config.PERSON_ID_KEY ? { store: parts.store.store, secret: config.PERSON_ID_KEY } : undefined,
-      }),
+      documentSigner,
       bank: config.BANK_NAME,
       publicUrl: parts.reports.publicUrl,
     })(app);
@@ -113,6 +114,8 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
       config,
       partners: parts.orders.partners,
       openOrders: openOrdersOf,
+      keys: parts.keys,
+      documentSigner,
     })(app);
     await reviewRoutes({ ...parts.orders, decisions, store })(app);
     await paperRoutes({ ...parts.orders, decisions, store })(app);

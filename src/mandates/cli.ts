@@ -16,6 +16,11 @@ Exit codes: 0 success, 1 failure, 2 invalid usage or an invalid file.`;
 
 const repeatable = (value: string, before: string[] = []): string[] => [...before, value];
 
+const readingOption = (preset: string): Option =>
+  new Option('--reading <reading>', 'read the day as stored then, or as known today')
+    .choices(['stored', 'known'])
+    .default(preset);
+
 /** Registers the `lastro mandates` commands. */
 export const register: RegisterCommands = (program, context) => {
   const mandates = program
@@ -58,6 +63,7 @@ export const register: RegisterCommands = (program, context) => {
     .description('show who can sign for a company, and what expires in the next 90 days')
     .argument('<cnpj>', "the company's CNPJ")
     .option('--at <day>', 'as of the end of this day, such as 2026-03-31')
+    .addOption(readingOption('stored'))
     .option('--json', 'print JSON, with documents, history and orders')
     .action(async (cnpj, options) =>
       (await import('./commands/show.ts')).showCommand(context, cnpj, options),
@@ -71,7 +77,21 @@ export const register: RegisterCommands = (program, context) => {
     .option('--documents <folder>', 'also write the supporting documents to this folder')
     .option('--json', 'write JSON instead of YAML')
     .action(async (options) => (await import('./commands/export.ts')).exportCommand(context, options));
+  addOversightCommands(mandates, context);
   addRestoreCommands(mandates, context);
+};
+
+const addOversightCommands: RegisterCommands = (mandates, context) => {
+  mandates
+    .command('statement')
+    .description("write a signed statement of a company's powers on a day; `lastro quorum verify` checks it")
+    .argument('<cnpj>', "the company's CNPJ")
+    .requiredOption('--out <file>', 'a .pdf or .xlsx file')
+    .option('--at <day>', 'as of the end of this day, such as 2026-03-31 (default: now)')
+    .addOption(readingOption('known'))
+    .action(async (cnpj, options) =>
+      (await import('./statement/command.ts')).statementCommand(context, cnpj, options),
+    );
 };
 
 const addRestoreCommands: RegisterCommands = (mandates, context) => {

@@ -19,6 +19,8 @@ import { addPersonRoutes } from './records/person-routes.ts';
 import { addReferenceRoutes } from './records/reference-routes.ts';
 import { addSheetRoute } from './sheet/routes.ts';
 import { ownsReferenceData, usesStoredRecords } from './source/sources.ts';
+import { addStatementRoute } from './statement/routes.ts';
+import type { StatementDeps } from './statement/statement.ts';
 import { revokeAnswer } from './store/answers.ts';
 import { listDocuments } from './store/documents.ts';
 import { readRecord } from './store/records.ts';
@@ -33,10 +35,10 @@ import {
 } from './uploads.ts';
 import { clientDocuments, readCompanyView, type Viewer } from './view/company.ts';
 import { companyViewExample, documentExample, searchExample } from './view/examples.ts';
-import { companyViewSchema, documentSchema, searchSchema } from './view/schema.ts';
+import { companyViewSchema, documentSchema, readingSchema, searchSchema } from './view/schema.ts';
 import { searchMandates } from './view/search.ts';
 
-export type MandateRoutesDeps = {
+export type MandateRoutesDeps = Pick<StatementDeps, 'keys' | 'documentSigner'> & {
   db: Pool;
   store: Store;
   clock: () => Date;
@@ -67,6 +69,7 @@ export const mandateRoutes =
     addDocuments(app, deps);
     addPersonRoutes(app, deps);
     addReferenceRoutes(app, deps);
+    addStatementRoute(app, { ...deps, bank: deps.config.BANK_NAME });
     addChangeRoutes(app, {
       ...deps,
       checksKeys: ownsReferenceData(deps.config),
@@ -131,6 +134,7 @@ const addReading = (app: App, deps: MandateRoutesDeps): void => {
         params: companyParams,
         querystring: z.strictObject({
           day: day.optional().describe('Show the mandate as of the end of this day.'),
+          reading: readingSchema.optional().describe(`${readingSchema.description} Default: \`stored\`.`),
         }),
         response: { 200: companyViewSchema.meta({ examples: [companyViewExample] }) },
         operationId: 'getCompanyMandate',
@@ -143,7 +147,7 @@ const addReading = (app: App, deps: MandateRoutesDeps): void => {
       const company = request.params.cnpj;
       requireCompany(principal, company);
       const view = await readCompanyView({ ...deps, caller: callerKey(principal) }, company, {
-        day: request.query.day,
+        ...request.query,
         viewer: viewerOf(principal),
       });
       if (!view) throw noCompany();

@@ -11,6 +11,7 @@ export { isOnlyFromMandates } from './source/responses.ts';
 export { withMandates } from './source/sources.ts';
 export { approveCeiling, listOpenCeilings } from './store/answer-ceilings.ts';
 export { type EarlierAnswer, readEarlierAnswers, storeAnswers } from './store/answers.ts';
+export { readCompanyAsKnown } from './store/as-known.ts';
 export { downloadName, listDocuments, putContent } from './store/documents.ts';
 export { isOrBranchOfSql, withRepresented } from './store/history.ts';
 export { readRecords } from './store/records.ts';

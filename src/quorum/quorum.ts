@@ -2,6 +2,12 @@
 // directly, to avoid loading everything that is exported here.
 export { type Certificate, signCertificate, verifyCertificate } from './certificate/certificate.ts';
 export { type Manifest, manifestFile, signManifest } from './certificate/manifest.ts';
+export {
+  type StatementManifest,
+  signStatement,
+  signWorkbook,
+  statementFile,
+} from './certificate/statement.ts';
 export { quorumInputSchema, quorumOutputSchema } from './contract.ts';
 export { decide, decideUnhashed } from './engine/engine.ts';
 export { isInside, ruleApplies } from './engine/rule-scope.ts';

@@ -24,12 +24,17 @@ const kept = { results: 100, ms: 600_000 };
 /** Cache of finished and running analyses, keyed by input hash, oldest first. */
 const results = new Map<string, { readonly until: number; readonly result: Promise<unknown> }>();
 
-/** Terms start and end at midnight, so an analysis holds for the whole day. */
-const keyOf = (task: Task, given: object): string =>
-  hash(
+/** An analysis holds for the rest of the day, or until a revocation takes effect. */
+const keyOf = (task: Task, given: { input: QuorumInput }): string => {
+  const now = Date.parse(given.input.at);
+  const passed = namesIn(given, ['from', 'to']).filter((bound) => Date.parse(bound) <= now).length;
+  return hash(
     'sha256',
-    JSON.stringify([task, given], (name, value) => (name === 'at' ? dayInBrazil(new Date(value)) : value)),
+    JSON.stringify([task, passed, given], (name, value) =>
+      name === 'at' ? dayInBrazil(new Date(value)) : value,
+    ),
   );
+};
 
 /**
  * Runs an analysis: inline for a small company, otherwise in a thread pool shared fairly between callers,

@@ -46,8 +46,8 @@ export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
           body: z.strictObject({ company: companySchema }).meta({ examples: [{ company: companyExample }] }),
           response: {
             200: companyViewSchema
-              .pick({ names: true, signing: true, isWhole: true })
-              .meta({ examples: [{ names: {}, signing: [], isWhole: true }] }),
+              .pick({ names: true, signing: true, mergedSigning: true, isWhole: true })
+              .meta({ examples: [{ names: {}, signing: [], mergedSigning: [], isWhole: true }] }),
           },
           operationId: 'previewMandateSigning',
           summary: 'Show who could sign today under a company record, without storing it',
@@ -68,8 +68,8 @@ export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
       const holdings = await readHoldings(own, (cnpj) => readVersionAt(deps.db, cnpj, null));
       await auditReads(deps, request, [...holdings.keys()]);
       const caller = callerKey(principalOf(request));
-      const { signing, isWhole } = await overviewOf(own, holdings, deps.clock(), caller);
-      return { names: await readKeyNames(deps.db), signing, isWhole };
+      const { signing, mergedSigning, isWhole } = await overviewOf(own, holdings, deps.clock(), caller);
+      return { names: await readKeyNames(deps.db), signing, mergedSigning, isWhole };
     },
   );
 };

@@ -2,6 +2,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { cnpj, day } from '../model/fields.ts';
 import { readCompanyView } from '../view/company.ts';
+import type { Reading } from '../view/schema.ts';
 import { parseOption } from './options.ts';
 import { companyText } from './text.ts';
 
@@ -9,11 +10,12 @@ import { companyText } from './text.ts';
 export const showCommand = async (
   context: CliContext,
   given: string,
-  { at, json }: { at?: string; json?: boolean },
+  { at, reading, json }: { at?: string; reading?: Reading; json?: boolean },
 ): Promise<void> => {
   const company = parseOption('<cnpj>', cnpj, given);
   const asked = {
     day: at === undefined ? undefined : parseOption('--at', day, at),
+    reading,
     viewer: { isClient: false, areas: null },
   };
   const view = await readCompanyView(
@@ -23,7 +25,7 @@ export const showCommand = async (
   );
   if (!view)
     throw new ExpectedError(
-      `no company ${company} ${at === undefined ? 'is stored' : `was stored on ${at}`}`,
+      `no company ${company} ${at === undefined || reading === 'known' ? 'is stored' : `was stored on ${at}`}`,
       1,
     );
   await writeOutput(context, json, view, companyText(view));

@@ -1,5 +1,5 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { ActKind } from '../analysis/acts.ts';
+import { withoutRepeats } from '../analysis/merge.ts';
 import type { CompanyView, Preview } from '../view/schema.ts';
 
 /** Mandates and changes as text for a terminal. */
@@ -24,20 +24,37 @@ const actText = (act: ActKind, rest: string): string =>
     amountText(act.amount),
   ].join(', ');
 
-/** Leaves out a row for acts without an amount if it only repeats the row of the highest amounts. */
-const withoutRepeats = <Row extends ActKind>(rows: readonly Row[]): Row[] =>
-  rows.filter((row, index) => {
-    const before = rows[index - 1];
-    return before?.amount?.upTo !== null || !isDeepStrictEqual({ ...before, amount: null }, row);
-  });
-
 const outcomes = { needs_review: 'a reviewer decides', forbidden: 'forbidden', nobody: 'nobody can sign' };
 
-export const companyText = ({ record, version, day, signing, lapses, isWhole }: CompanyView): string =>
+const mergedAct = ({
+  powers,
+  channels,
+  products,
+  amount,
+}: CompanyView['mergedSigning'][number]): ActKind => ({
+  power: powers?.join(', ') ?? null,
+  channel: channels?.join(' or ') ?? null,
+  product: products?.join(' or ') ?? null,
+  amount,
+});
+
+export const companyText = ({
+  record,
+  version,
+  day,
+  reading,
+  isBeforeRecord,
+  mergedSigning,
+  lapses,
+  isWhole,
+}: CompanyView): string =>
   [
-    `${record.name} (${record.cnpj}), version ${version}, on ${day}${record.active === false ? ': closed' : ''}`,
-    ...withoutRepeats(signing).flatMap((row) => [
-      `${actText(row, signing.some(({ power }) => power !== null) ? 'other powers' : 'all powers')}:`,
+    `${record.name} (${record.cnpj}), version ${version}, on ${day}${reading === 'known' ? ' as known today' : ''}${record.active === false ? ': closed' : ''}`,
+    ...(isBeforeRecord
+      ? ['The record was stored after that day; rules without dates are assumed to have held.']
+      : []),
+    ...mergedSigning.flatMap((row) => [
+      `${actText(mergedAct(row), mergedSigning.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}:`,
       ...row.combinations.map((names) => `  ${names.join(' + ')}`),
       ...(row.total > row.combinations.length ? [`  and ${row.total - row.combinations.length} more`] : []),
       ...row.conditional.map((names) => `  ${names.join(' + ')}, with ${row.needs.join(' and ')}`),

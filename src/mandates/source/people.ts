@@ -65,7 +65,11 @@ export const readContacts = async (db: Pool, asked: Asked, asOf?: Date): Promise
   );
 };
 
-const capacityOf = ({ capacity = 'full', born, emancipated }: Person): Pick<PersonContact, 'capableFrom'> => {
+export const capacityOf = ({
+  capacity = 'full',
+  born,
+  emancipated,
+}: Person): Pick<PersonContact, 'capableFrom'> => {
   if (capacity !== 'full') return { capableFrom: null };
   return born ? { capableFrom: birthday(born, emancipated ? 16 : 18) } : {};
 };

@@ -1,28 +1,26 @@
 import type { Pool } from 'pg';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { endOfDay } from '../../shared/local-days.ts';
 import { analyse } from '../analysis/analyse.ts';
+import { mergeRows } from '../analysis/merge.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
 import { documentsUsed } from '../model/check.ts';
-import { grantOf } from '../model/members.ts';
 import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
-import type { Company, Representative } from '../model/schema.ts';
+import type { Company } from '../model/schema.ts';
 import { readStoredAnswers } from '../store/answers.ts';
 import { listDocuments, type StoredDocument } from '../store/documents.ts';
-import { readHoldings, readStoredCatalog, readVersionAt } from '../store/records.ts';
-import type { CompanyView } from './schema.ts';
+import { readStoredCatalog } from '../store/records.ts';
+import { endsOf, lastDayOf, statesOf, subjectOf } from './ends.ts';
+import { momentOf, readRecordsAt } from './reading.ts';
+import type { CompanyView, Reading } from './schema.ts';
 
 /**
  * The viewer's permissions. `areas` lists the areas whose orders are visible: null means all, and an empty
  * list none. Clients do not see the bank's notes.
  */
 export type Viewer = { isClient: boolean; areas: readonly string[] | null };
-
-/** The last valid day of something that ends at this instant. */
-const lastDayOf = (end: string): string => dayInBrazil(new Date(Date.parse(end) - 1_000));
 
 /** The names of powers and platforms, by key. */
 export const readKeyNames = async (db: Db): Promise<Record<string, string>> => {
@@ -41,19 +39,22 @@ export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) =
   return { nameOf, named: (sets: readonly string[][]): string[][] => sets.map((set) => set.map(nameOf)) };
 };
 
-/** A company's mandate now or, with `day`, as it was stored and in force at the end of that day. Null if there was none. */
+/** A company's mandate now, or at the end of `day` in one of the two readings. Null if there is none. */
 export const readCompanyView = async (
   { db, clock, caller = '' }: { db: Pool; clock: () => Date; caller?: string },
   cnpj: string,
-  { day, viewer }: { day?: string | undefined; viewer: Viewer },
+  {
+    day,
+    reading = 'stored',
+    viewer,
+  }: { day?: string | undefined; reading?: Reading | undefined; viewer: Viewer },
 ): Promise<CompanyView | null> => {
-  const isToday = day === undefined || day === dayInBrazil(clock());
-  const at = isToday ? clock() : new Date(Date.parse(endOfDay(day)) - 1);
-  const read = (key: string) => readVersionAt(db, key, isToday ? null : at);
-  const own = await read(cnpj);
-  if (!own) return null;
-  const [holdings, names, documents, history, pendingChanges, orders, kept] = await Promise.all([
-    readHoldings(own, read),
+  const moment = momentOf(clock(), day, reading);
+  const { at, isToday } = moment;
+  const records = await readRecordsAt(db, cnpj, moment);
+  if (!records) return null;
+  const own = records.stored;
+  const [names, documents, history, pendingChanges, orders, kept] = await Promise.all([
     readKeyNames(db),
     listDocuments(db, cnpj),
     readHistory(db, cnpj),
@@ -64,9 +65,12 @@ export const readCompanyView = async (
   return {
     version: own.version,
     day: dayInBrazil(at),
+    reading,
+    isBeforeRecord: records.isBeforeRecord,
     record: own.content,
+    states: statesOf(own.content, at),
     names,
-    ...(await overviewOf(own, holdings, at, caller)),
+    ...(await overviewOf(records.own, records.holdings, at, caller)),
     keptAnswers: kept.flatMap((approval) => {
       if (!('settlement' in approval) || (viewer.areas && !viewer.areas.includes(approval.areaId ?? '')))
         return [];
@@ -104,40 +108,51 @@ export const clientDocuments = (
     .map((document) => (document.byClient ? document : { ...document, uploadedBy: null }));
 };
 
+/** Who signs what at an instant, and what expires in the 90 days after it. */
 export const overviewOf = async (
   own: Versioned,
   holdings: ReadonlyMap<string, Versioned>,
   at: Date,
   caller: string,
-): Promise<Pick<CompanyView, 'signing' | 'isWhole' | 'lapses' | 'facts'>> => {
-  if (own.content.active === false) return { signing: [], isWhole: true, lapses: [], facts: [] };
+): Promise<Pick<CompanyView, 'signing' | 'mergedSigning' | 'isWhole' | 'lapses' | 'facts'>> => {
+  if (own.content.active === false)
+    return { signing: [], mergedSigning: [], isWhole: true, lapses: [], facts: [] };
   const mandate = mandateOf(own, holdings);
-  const today = dayInBrazil(at);
   const horizon = dayInBrazil(new Date(at.getTime() + lookAheadDays * 86_400_000));
   const ending = [own, ...holdings.values()]
-    .flatMap(({ content }) => endsOf(content, mandate))
-    .filter(({ day }) => day >= today && day <= horizon)
+    .flatMap(({ content }) => endsOf(content).map((end) => ({ ...end, ...subjectOf(content, end) })))
+    .filter((end) => new Date(end.at) > at && end.day <= horizon)
     .sort((one, other) => one.day.localeCompare(other.day));
   const idOf = openIds();
   const input = caseOf(mandate, at.toISOString(), idOf);
-  const found = await analyse(caller, 'overview', {
-    input,
-    ends: [...new Set(ending.map(({ day }) => endOfDay(day)))],
-  });
+  const found = await analyse(caller, 'overview', { input, ends: [...new Set(ending.map((end) => end.at))] });
   const { named } = namesOf([mandate], idOf);
   const isValid = ({ from, to }: { from: string | null; to: string | null }): boolean =>
     (from === null || Date.parse(from) <= at.getTime()) && (to === null || at.getTime() < Date.parse(to));
+  const signing = (found?.rows ?? []).map((row) => ({
+    ...row,
+    combinations: named(row.combinations),
+    conditional: named(row.conditional),
+  }));
+  const isWhole = found?.isWhole ?? false;
   return {
-    signing: (found?.rows ?? []).map((row) => ({
-      ...row,
-      combinations: named(row.combinations),
-      conditional: named(row.conditional),
-    })),
-    isWhole: found?.isWhole ?? false,
-    lapses: ending.map((end) => ({
-      ...end,
-      losesQuorum: end.kind !== 'approval' && (found?.losses.includes(endOfDay(end.day)) ?? false),
-    })),
+    signing,
+    mergedSigning: mergeRows(signing),
+    isWhole,
+    // An instrument's expiry is listed through the entries that end with it.
+    lapses: ending.flatMap(({ kind, day, name, role, at: end }) =>
+      kind === 'instrument'
+        ? []
+        : [
+            {
+              kind,
+              day,
+              name,
+              role,
+              losesQuorum: kind !== 'approval' && (found?.losses.includes(end) ?? false),
+            },
+          ],
+    ),
     facts: mandate.facts.map(({ id, text = id }) => ({
       id,
       text,
@@ -146,38 +161,6 @@ export const overviewOf = async (
       ),
     })),
   };
-};
-
-type End = Omit<CompanyView['lapses'][number], 'losesQuorum'>;
-
-const never = '9999-12-31';
-
-/** A sub-delegation also ends with the grant that it depends on. */
-const lastDayInOffice = (company: Company, entry: Representative): string => {
-  const own = (entry.afterTerm ? entry.afterTermUntil : entry.until) ?? never;
-  const { grant } = grantOf(company, entry);
-  return [own, grant ? lastDayInOffice(company, grant) : never].sort()[0] ?? never;
-};
-
-const endsOf = (company: Company, { facts }: Mandate): End[] => {
-  const { people = [], rules = [], approvals = [] } = company;
-  const end = (
-    kind: End['kind'],
-    day: string | undefined,
-    name: string,
-    role: string | null = null,
-  ): End[] => (day === undefined ? [] : [{ kind, day, name, role }]);
-  return [
-    ...people.flatMap((entry) => {
-      const last = lastDayInOffice(company, entry);
-      const days = new Set([entry.until, entry.afterTermUntil, last === never ? undefined : last]);
-      return [...days].flatMap((day) => (day && day <= last ? end('term', day, entry.name, entry.role) : []));
-    }),
-    ...rules.flatMap(({ id, until }, index) => end('rule', until, id ?? String(index + 1))),
-    ...approvals.flatMap(({ fact, until }) =>
-      end('approval', until, facts.find(({ id }) => id === fact)?.text ?? fact),
-    ),
-  ];
 };
 
 /** SQL for `{ id, name }` of the subject in a column, or NULL. */

@@ -1,3 +1,4 @@
+import { mergeRows } from '../analysis/merge.ts';
 import type { ChangeSummary, ChangeView, CompanyView, Preview } from './schema.ts';
 
 /** Examples for the API's documentation. */
@@ -24,14 +25,22 @@ export const documentExample = {
   uploadedAt: at,
 };
 
+const inForce = { state: 'in_force', from: null, until: null, revokedAt: null } as const;
+
+const signingExample: CompanyView['signing'] = [
+  { ...anyAct, outcome: 'quorum', combinations: [['Helena Prado']], total: 1, conditional: [], needs: [] },
+];
+
 export const companyViewExample: CompanyView = {
   version: 1,
   day: '2026-11-22',
+  reading: 'stored',
+  isBeforeRecord: false,
   record: companyExample,
+  states: { people: [inForce], instruments: [], rules: [inForce], approvals: [] },
   names: {},
-  signing: [
-    { ...anyAct, outcome: 'quorum', combinations: [['Helena Prado']], total: 1, conditional: [], needs: [] },
-  ],
+  signing: signingExample,
+  mergedSigning: mergeRows(signingExample),
   isWhole: true,
   lapses: [],
   facts: [],

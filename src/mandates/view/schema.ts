@@ -42,15 +42,55 @@ const signingRow = z
   })
   .meta({ title: 'SigningRow' });
 
+const scopeKeys = z.array(z.string()).nullable();
+
+const mergedRow = z
+  .object({
+    powers: scopeKeys.describe('null: every power that no other row names.'),
+    channels: scopeKeys.describe('null: every channel that no other row of these powers names.'),
+    products: scopeKeys,
+    ...signingRow.omit({ power: true, channel: true, product: true }).shape,
+  })
+  .meta({ title: 'MergedSigningRow' });
+
+export const readingSchema = z
+  .enum(['stored', 'known'])
+  .describe(
+    '`stored`: the version that was stored on that day. `known`: the terms in force on that day, as known today.',
+  );
+
+export type Reading = z.output<typeof readingSchema>;
+
+const entryState = z
+  .object({
+    state: z.enum(['not_started', 'in_force', 'extended', 'unconfirmed', 'expired', 'revoked']),
+    from: isoDay.nullable(),
+    until: isoDay.nullable(),
+    revokedAt: instant.nullable(),
+  })
+  .meta({ title: 'MandateEntryState' });
+
+export type EntryState = z.output<typeof entryState>;
+
+const entryStates = z.array(entryState);
+
 const names = z.record(z.string(), z.string()).describe('The names of powers and platforms, by key.');
 
 export const companyViewSchema = z
   .object({
     version: z.int(),
     day: isoDay.describe('The day that is shown.'),
+    reading: readingSchema,
+    isBeforeRecord: z
+      .boolean()
+      .describe("The company's record or a holding's was first stored after that day."),
     record: companySchema,
+    states: z
+      .object({ people: entryStates, instruments: entryStates, rules: entryStates, approvals: entryStates })
+      .describe('The state and effective term of each entry of `record`, in the same order.'),
     names,
     signing: z.array(signingRow).describe('Ignores channel access and the usage of period limits.'),
+    mergedSigning: z.array(mergedRow).describe('`signing`, with the rows that say the same merged.'),
     isWhole: z.boolean().describe('false: the mandate is too large to list every kind of act.'),
     lapses: z
       .array(
@@ -59,7 +99,7 @@ export const companyViewSchema = z
           kind: z.enum(['term', 'rule', 'approval']),
           name: z.string(),
           role: z.string().nullable(),
-          losesQuorum: z.boolean(),
+          losesQuorum: z.boolean().describe('Without `isWhole`, false means that it is not known.'),
         }),
       )
       .describe('Expiries in the next 90 days.'),

@@ -6,7 +6,7 @@ import { type Manifest, manifestFile, verifyManifest } from './manifest.ts';
 import { attachmentOf } from './pdf-attachments.ts';
 import { type Verification, verify } from './verify.ts';
 
-type Refusal = { status: 'not_authentic'; code: string; message: string };
+export type Refusal = { status: 'not_authentic'; code: string; message: string };
 
 /** The result of checking all certificates of an order. Only `verified` means success. */
 export type OrderVerification =
@@ -22,7 +22,11 @@ export type OrderVerification =
       };
     };
 
-const refusal = (code: string, message: string): Refusal => ({ status: 'not_authentic', code, message });
+export const refusal = (code: string, message: string): Refusal => ({
+  status: 'not_authentic',
+  code,
+  message,
+});
 
 /** Checks each party's certificate against its input, by deciding it again. */
 export const verifyParties = async (

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
+import { isZip } from '../../platform/files/zip.ts';
 import {
   loadSigningKeys,
   type PublicJwks,
@@ -15,6 +16,7 @@ import { readJsonText } from '../../shared/json-text.ts';
 import { type Certificate, verifyCertificate } from '../certificate/certificate.ts';
 import { type Verification, verify } from '../certificate/verify.ts';
 import type { OrderVerification } from '../certificate/verify-order.ts';
+import type { StatementVerification } from '../certificate/verify-statement.ts';
 import { english } from '../explain/wording-en.ts';
 import type { Difference } from '../replay/difference.ts';
 import { nameOf, openSource, readInput, readSource, refuseUnreadable } from './source.ts';
@@ -24,7 +26,7 @@ type Options = { input?: string; jwks?: string; json?: boolean };
 /** A certificate whose signature is good. Without its input, the decision was not repeated. */
 type SignatureOnly = { status: 'authentic'; kid: string; certificate: Certificate };
 
-type Result = Verification | SignatureOnly | OrderVerification;
+type Result = StatementVerification | Verification | SignatureOnly | OrderVerification;
 
 const maxBytes = 128 * 1_048_576;
 
@@ -32,10 +34,12 @@ const maxBytes = 128 * 1_048_576;
 export const addVerifyCommand = (quorum: Command, context: CliContext): void => {
   quorum
     .command('verify')
-    .description("verify an order's PDF, its JSON or one certificate offline, with the public keys")
+    .description(
+      "verify an order's PDF or JSON, a certificate or a statement of powers offline, with the public keys",
+    )
     .argument(
       '<file>',
-      'a PDF, the JSON of GET /v1/orders/{orderKey}, or a compact JWS; "-" for standard input',
+      'a PDF, a statement in XLSX, the JSON of GET /v1/orders/{orderKey}, or a compact JWS; "-" for standard input',
     )
     .option('--input <file>', 'the input that the JWS certifies; without it only the signature is checked')
     .option('--jwks <file>', "public keys to trust (default: this installation's)")
@@ -102,13 +106,16 @@ const textOf = (bytes: Buffer): string => {
 const verifyFile = async (context: CliContext, file: string, options: Options): Promise<Result> => {
   const bytes = await readBytes(context, file);
   const isPdf = bytes.toString('latin1', 0, 5) === '%PDF-';
-  const text = isPdf ? '' : textOf(bytes);
-  if (isPdf || (text.startsWith('{') && options.input === undefined)) {
+  const isDocument = isPdf || isZip(bytes);
+  const text = isDocument ? '' : textOf(bytes);
+  if (isDocument || (text.startsWith('{') && options.input === undefined)) {
     if (options.input !== undefined)
       throw new ExpectedError(`${nameOf(file)} contains its own input: --input is only for a JWS`);
     const jwks = await trustedKeys(context, options.jwks);
     // Loaded only here: the other quorum commands should not pay for the ASN.1 library.
     const { verifyDocument, verifyParties } = await import('../certificate/verify-order.ts');
+    const { isStatement, verifyStatement } = await import('../certificate/verify-statement.ts');
+    if (isStatement(bytes)) return verifyStatement(jwks, bytes);
     if (isPdf) return verifyDocument(jwks, bytes);
     const { orderKey, parties } = readOrder(text, file);
     return verifyParties(jwks, orderKey, parties);
@@ -151,8 +158,16 @@ const orderReport = ({
   return [`${[headline, ...about].join('\n  ')}\n`, ...parties.map(reportOf)].join('\n');
 };
 
+const statementReport = ({ statement }: Extract<Result, { statement: unknown }>): string =>
+  `${[
+    `VERIFIED: statement of powers of ${statement.cnpj} on ${statement.day}`,
+    `the file is unchanged since ${statement.issuer} issued it at ${statement.issuedAt}`,
+    `version ${statement.version} of the mandate, ${statement.reading === 'known' ? 'as known when it was issued' : 'as stored on that day'}`,
+  ].join('\n  ')}\n`;
+
 const reportOf = (result: Result): string => {
   if ('parties' in result) return orderReport(result);
+  if ('statement' in result) return statementReport(result);
   if (result.status === 'not_authentic') return `NOT AUTHENTIC (${result.code}): ${result.message}\n`;
   const { certificate, kid } = result;
   const about = [

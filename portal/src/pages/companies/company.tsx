@@ -14,10 +14,13 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { AfterLapse, EntryLines } from './entry-state.tsx';
+import { Instruments } from './instruments.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
 import { lapseWords, namesWith, ruleWords } from './mandate-words.ts';
 import { Approvals, missingOf, Representatives } from './record-sections.tsx';
 import { SigningTable } from './signing-table.tsx';
+import { asStored, ReadingField, readingOf, readings, StatementButton } from './statement.tsx';
 import './companies.css';
 
 const route = getRouteApi('/empresas/$cnpj');
@@ -25,12 +28,12 @@ const route = getRouteApi('/empresas/$cnpj');
 /** A company's page: who may sign what, what expires soon, and the underlying records. */
 export const CompanyPage = () => {
   const { cnpj } = route.useParams();
-  const { dia } = route.useSearch();
+  const { dia, leitura } = route.useSearch();
   const { may } = useDesk();
   const isClient = useIsClient();
   const { data, error, isLoading, refetch } = useApiQuery('GET /v1/mandates/companies/{cnpj}', {
     path: { cnpj },
-    query: { day: dia },
+    query: { day: dia, reading: readingOf(leitura) },
     keep: true,
   });
   const mayEdit = !isClient && may('mandates:write') && dia === undefined;
@@ -39,7 +42,7 @@ export const CompanyPage = () => {
       <Page title={document(cnpj)} above={companiesLink}>
         <Waiting for="Carregando a empresa" while={isLoading} />
         {error?.status === 404 ? (
-          <NotStored cnpj={cnpj} dia={dia} mayEdit={mayEdit} />
+          <NotStored cnpj={cnpj} dia={readingOf(leitura) === 'stored' ? dia : undefined} mayEdit={mayEdit} />
         ) : (
           error && <ProblemNotice problem={error} retry={refetch} />
         )}
@@ -56,26 +59,31 @@ export const CompanyPage = () => {
       above={!isClient && companiesLink}
       about={document(record.cnpj)}
       actions={
-        mayEdit && (
-          <ButtonLink to="/empresas/$cnpj/editar" params={{ cnpj }}>
-            Propor alteração
-          </ButtonLink>
-        )
+        <>
+          <StatementButton view={data} />
+          {mayEdit && (
+            <ButtonLink to="/empresas/$cnpj/editar" params={{ cnpj }}>
+              Propor alteração
+            </ButtonLink>
+          )}
+        </>
       }
       panel={<History view={data} dia={dia} />}
     >
       <Notices view={data} isOtherDay={dia !== undefined} />
       <Section title="Quem assina">
-        <SigningTable signing={data.signing} names={names} />
+        <SigningTable signing={data.mergedSigning} names={names} />
         {!data.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
       </Section>
-      <Lapses lapses={data.lapses} />
+      <Lapses lapses={data.lapses} isWhole={data.isWhole} />
+      <Instruments view={data} />
       <Representatives view={data} names={names} />
       <Section title="Regras">
         <ol className="lines mandate-lines">
-          {[...new Set(record.rules?.map((rule) => ruleWords(rule, names)))].map((words) => (
-            <li key={words}>{words}</li>
-          ))}
+          <EntryLines
+            words={record.rules?.map((rule) => ruleWords(rule, names))}
+            states={data.states.rules}
+          />
         </ol>
         {!record.rules?.length && <p className="soft">Nenhuma regra cadastrada.</p>}
       </Section>
@@ -89,8 +97,8 @@ export const CompanyPage = () => {
 const NotStored = ({ cnpj, dia, mayEdit }: { cnpj: string; dia: string | undefined; mayEdit: boolean }) => (
   <Notice tone="off" title={dia ? `Não havia cadastro em ${date(dia)}` : 'Esta empresa não está cadastrada'}>
     {dia && (
-      <Link to="/empresas/$cnpj" params={{ cnpj }}>
-        Ver hoje
+      <Link to="/empresas/$cnpj" params={{ cnpj }} search={{ dia }}>
+        Ver esse dia como se sabe hoje
       </Link>
     )}
     {mayEdit && (
@@ -108,6 +116,13 @@ const Notices = ({ view, isOtherDay }: { view: CompanyMandate; isOtherDay: boole
     <>
       {isOtherDay && (
         <Notice tone="off" title={`Situação em ${date(view.day)}, versão ${view.version}`}>
+          <p>{readings[view.reading].meaning}</p>
+          {view.isBeforeRecord && (
+            <p>
+              O cadastro é posterior a esse dia. As regras sem data são presumidas em vigor, e quem não tem
+              data de início depende de revisão.
+            </p>
+          )}
           <Link to="/empresas/$cnpj" params={{ cnpj: record.cnpj }} activeOptions={{ exact: true }}>
             Voltar para hoje
           </Link>
@@ -136,7 +151,7 @@ const Notices = ({ view, isOtherDay }: { view: CompanyMandate; isOtherDay: boole
   );
 };
 
-const Lapses = ({ lapses }: Pick<CompanyMandate, 'lapses'>) => (
+const Lapses = ({ lapses, isWhole }: Pick<CompanyMandate, 'lapses' | 'isWhole'>) => (
   <Section title="Vence nos próximos 90 dias">
     <Table
       items={lapses}
@@ -148,14 +163,9 @@ const Lapses = ({ lapses }: Pick<CompanyMandate, 'lapses'>) => (
         { name: 'Último dia', of: (lapse) => date(lapse.day) },
         {
           name: 'Depois',
-          of: ({ kind, losesQuorum }) =>
-            losesQuorum ? (
-              <StateWord tone="bad">Há atos sem quórum</StateWord>
-            ) : (
-              <span className="soft">
-                {kind === 'approval' ? 'Ordens vão para revisão' : 'O quórum se mantém'}
-              </span>
-            ),
+          of: ({ kind, losesQuorum }) => (
+            <AfterLapse kind={kind} losesQuorum={losesQuorum || (isWhole ? false : null)} />
+          ),
         },
       ]}
     />
@@ -266,7 +276,7 @@ const Orders = ({
 };
 
 const History = ({
-  view: { record, version, history, day: shown },
+  view: { record, version, history, day: shown, reading },
   dia,
 }: {
   view: CompanyMandate;
@@ -279,7 +289,10 @@ const History = ({
     setTyped(value);
     // Do not query while the day is only partly typed.
     if (/^\d{4}-\d{2}-\d{2}$/.test(value))
-      void navigate({ search: value === isoDay(new Date()) ? {} : { dia: value }, replace: true });
+      void navigate({
+        search: (now) => (value === isoDay(new Date()) ? {} : { ...now, dia: value }),
+        replace: true,
+      });
   };
   return (
     <Panel label="Histórico da empresa" narrow>
@@ -290,6 +303,17 @@ const History = ({
         ]}
       />
       <TextField label="Ver como estava em" type="date" value={typed} onChange={choose} />
+      {dia && (
+        <ReadingField
+          value={reading}
+          onChange={(chosen) =>
+            void navigate({
+              search: { dia, leitura: chosen === 'stored' ? asStored : undefined },
+              replace: true,
+            })
+          }
+        />
+      )}
       <Section title="Histórico">
         <ul className="lines mandate-lines">
           {history.map(({ version: number, since, author, approver, reason, document: sha256, isErased }) => (
@@ -297,7 +321,7 @@ const History = ({
               <Link
                 to="/empresas/$cnpj"
                 params={{ cnpj: record.cnpj }}
-                search={{ dia: isoDay(new Date(since)) }}
+                search={{ dia: isoDay(new Date(since)), leitura: asStored }}
               >
                 Versão {number}, {day(since)}
               </Link>

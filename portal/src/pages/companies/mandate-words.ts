@@ -300,7 +300,7 @@ export const actWords = (act: Act, rest: string, names: Names): string =>
     act.product !== null && `no produto ${act.product}`,
   ]).join(', ');
 
-export const amountWords = ({ amount }: Act): string => {
+export const amountWords = ({ amount }: Pick<Act, 'amount'>): string => {
   if (amount === null) return 'Sem valor';
   const parts = given([
     amount.from > 0 && `acima de ${money(amount.from - 1)}`,

@@ -5,45 +5,35 @@ import { date, document, money } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { Confirm } from '../../parts/confirm.tsx';
 import { Section } from '../../parts/section.tsx';
-import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { upperFirst } from '../../words/words.ts';
-import { approvalWords, limitWords, type Names, termWords } from './mandate-words.ts';
+import { EntryLines, EntryTerm } from './entry-state.tsx';
+import { approvalWords, limitWords, type Names } from './mandate-words.ts';
 
 type Props = { view: CompanyMandate; names: Names };
-
-const termState = ({ from, until, afterTerm, afterTermUntil }: MandateRepresentative, day: string) => {
-  if (from && from > day) return { tone: 'off', word: 'Ainda não começou' } as const;
-  if (!until || until >= day) return undefined;
-  if (!afterTerm || (afterTermUntil && afterTermUntil < day))
-    return { tone: 'bad', word: 'Vencido' } as const;
-  return afterTerm === 'stays'
-    ? ({ tone: 'good', word: 'Prorrogado' } as const)
-    : ({ tone: 'warn', word: 'A confirmar' } as const);
-};
 
 /** The documents that the bank lacks: approvals that rules depend on, and renewals while some act has no signer. */
 export const missingOf = ({
   record: { people = [], active },
   facts,
   signing,
-  day,
+  states,
 }: CompanyMandate): string[] => {
   if (active === false) return [];
   const isStuck = signing.some(({ outcome }) => outcome === 'nobody' || outcome === 'needs_review');
-  const hasLapsed = (entry: MandateRepresentative) =>
-    ['bad', 'warn'].includes(termState(entry, day)?.tone ?? '');
-  const isRenewed = (entry: MandateRepresentative) =>
-    people.some((other) => other.name === entry.name && other.role === entry.role && !hasLapsed(other));
+  const stateOf = (index: number) => states.people[index]?.state;
+  const hasLapsed = (index: number) => stateOf(index) === 'expired' || stateOf(index) === 'unconfirmed';
+  // A later term answers the lapse, also if it was revoked since.
+  const isRenewed = ({ name, role }: MandateRepresentative) =>
+    people.some((other, index) => other.name === name && other.role === role && !hasLapsed(index));
   return [
     ...new Set([
-      ...people
-        .filter((entry) => isStuck && hasLapsed(entry) && !isRenewed(entry))
-        .map(
-          ({ name, role, until = '' }) =>
-            `Renovação do mandato de ${name} (${role}), vencido em ${date(until)}.`,
-        ),
+      ...people.flatMap((entry, index) =>
+        isStuck && hasLapsed(index) && !isRenewed(entry)
+          ? `Renovação do mandato de ${entry.name} (${entry.role}), vencido em ${date(states.people[index]?.until ?? '')}.`
+          : [],
+      ),
       ...facts
         .filter(({ isOnRecord }) => !isOnRecord)
         .map(({ text }) => `${upperFirst(text)}, para os atos que dependem disso.`),
@@ -51,11 +41,11 @@ export const missingOf = ({
   ];
 };
 
-export const Representatives = ({ view: { record, day }, names }: Props) => (
+export const Representatives = ({ view: { record, states }, names }: Props) => (
   <Section title="Representantes">
     <Table
-      items={record.people ?? []}
-      keyOf={({ cpf, cnpj, role, from }) => `${cpf ?? cnpj} ${role} ${from}`}
+      items={(record.people ?? []).map((entry, index) => ({ ...entry, index }))}
+      keyOf={({ index }) => index}
       className="mandate stacked"
       empty="Nenhum representante cadastrado."
       columns={[
@@ -71,15 +61,7 @@ export const Representatives = ({ view: { record, day }, names }: Props) => (
         { name: 'Cargo', of: ({ role }) => upperFirst(role) },
         {
           name: 'Mandato',
-          of: (entry) => {
-            const state = termState(entry, day);
-            return (
-              <>
-                <p>{upperFirst(termWords(entry) ?? 'sem prazo')}</p>
-                {state && <StateWord tone={state.tone}>{state.word}</StateWord>}
-              </>
-            );
-          },
+          of: ({ index }) => <EntryTerm state={states.people[index]} />,
         },
         {
           name: 'Alçada e ressalvas',
@@ -100,21 +82,19 @@ const outcomes: Names = {
   ended: 'não renovado',
 };
 
-export const Approvals = ({ view: { record, keptAnswers }, names }: Props) => {
+export const Approvals = ({ view: { record, states, keptAnswers }, names }: Props) => {
   const { call, may } = useDesk();
   const [chosen, choose] = useState<string>();
   const revoke = useChange(async (approvalId: string) => {
     await call('POST /v1/mandates/approvals/{approvalId}/revoke', { path: { approvalId } });
     choose(undefined);
   });
-  const approvals = [...new Set(record.approvals?.map((approval) => approvalWords(approval, names)))];
+  const approvals = record.approvals?.map((approval) => approvalWords(approval, names)) ?? [];
   if (approvals.length + keptAnswers.length === 0) return null;
   return (
     <Section title="Aprovações registradas">
       <ul className="lines mandate-lines spread">
-        {approvals.map((words) => (
-          <li key={words}>{words}</li>
-        ))}
+        <EntryLines words={approvals} states={states.approvals} />
         {keptAnswers.map(({ id, text, outcome, power, until, maxCents, contractId, reviewer }) => (
           <li key={id}>
             <div>

@@ -1,8 +1,8 @@
-import type { CompanyMandate, SigningRow } from '../../../../src/client/openapi.ts';
+import type { MergedSigningRow } from '../../../../src/client/openapi.ts';
 import { count } from '../../format.ts';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
-import { actWords, amountWords, combinationWords, withoutRepeats } from './mandate-words.ts';
+import { actWords, amountWords, combinationWords, type Names } from './mandate-words.ts';
 
 const shown = 8;
 
@@ -34,7 +34,7 @@ export const Combinations = ({
   </ul>
 );
 
-const Signers = ({ outcome, combinations, total, conditional, needs }: SigningRow) =>
+const Signers = ({ outcome, combinations, total, conditional, needs }: MergedSigningRow) =>
   outcome === 'quorum' || outcome === 'needs_approval' ? (
     <>
       {total > 0 && <Combinations sets={combinations} total={total} />}
@@ -49,20 +49,31 @@ const Signers = ({ outcome, combinations, total, conditional, needs }: SigningRo
     <StateWord tone={outcomes[outcome].tone}>{outcomes[outcome].word}</StateWord>
   );
 
+const and = new Intl.ListFormat('pt-BR');
+
+const scopeWords = (row: MergedSigningRow, rows: readonly MergedSigningRow[], names: Names): string => {
+  const { powers, channels, products } = row;
+  const listed = (keys: string[] | null) => keys && and.format(keys.map((key) => names[key] ?? key));
+  const samePowers = rows.filter((other) => String(other.powers) === String(powers));
+  const sameChannels = samePowers.filter((other) => String(other.channels) === String(channels));
+  const act = { power: listed(powers), channel: listed(channels), product: listed(products), amount: null };
+  return [
+    actWords(act, rows.some((other) => other.powers) ? 'Demais atos' : 'Todos os atos', {}),
+    ...(!channels && samePowers.some((other) => other.channels) ? ['nos demais canais'] : []),
+    ...(!products && sameChannels.some((other) => other.products) ? ['nos demais produtos'] : []),
+  ].join(', ');
+};
+
 /** The table of signer combinations by act and amount. */
-export const SigningTable = ({ signing, names }: Pick<CompanyMandate, 'signing' | 'names'>) => (
+export const SigningTable = ({ signing, names }: { signing: readonly MergedSigningRow[]; names: Names }) => (
   <Table
     label="Quem assina"
-    items={withoutRepeats(signing)}
-    keyOf={({ power, channel, product, amount }) => JSON.stringify([power, channel, product, amount])}
+    items={signing}
+    keyOf={({ powers, channels, products, amount }) => JSON.stringify([powers, channels, products, amount])}
     className="mandate signing stacked"
     empty="Ninguém assina por esta empresa."
     columns={[
-      {
-        name: 'Ato',
-        of: (row) =>
-          actWords(row, signing.some(({ power }) => power !== null) ? 'Demais atos' : 'Todos os atos', names),
-      },
+      { name: 'Ato', of: (row) => scopeWords(row, signing, names) },
       { name: 'Valor', of: amountWords },
       { name: 'Quem assina', of: (row) => <Signers {...row} /> },
     ]}

@@ -24,7 +24,7 @@ export const DraftSigning = ({ company, label }: { company: MandateCompany; labe
     return <p className="soft">Preencha o CNPJ, os representantes e o que a cláusula pede.</p>;
   return (
     <section className="draft-signing" aria-label={label}>
-      <SigningTable signing={data.signing} names={data.names} />
+      <SigningTable signing={data.mergedSigning} names={data.names} />
       {!data.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
     </section>
   );

@@ -1,0 +1,19 @@
+import { ApiProblem, problemOf } from '../../api/problem.ts';
+import { useAction } from '../../parts/action.ts';
+
+/** An action that saves a generated file. Unlike a link, it shows a refusal on the page instead of saving it. */
+export const useDownload = () =>
+  useAction(async (path: string, query: Record<string, string>) => {
+    const response = await fetch(`${path}?${new URLSearchParams(query)}`, {
+      cache: 'no-store',
+      redirect: 'error',
+    }).catch(() => {
+      throw new ApiProblem({ type: 'no-answer', status: 0, title: 'no answer' });
+    });
+    if (!response.ok) throw await problemOf(response);
+    const link = document.createElement('a');
+    link.href = URL.createObjectURL(await response.blob());
+    link.download = /filename="(.+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? '';
+    link.click();
+    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+  });

@@ -1,0 +1,70 @@
+import type { MandateEntryState } from '../../../../src/client/openapi.ts';
+import { day, time } from '../../format.ts';
+import { StateWord } from '../../parts/state.tsx';
+import { upperFirst } from '../../words/words.ts';
+import { termWords } from './mandate-words.ts';
+
+const stateWords = {
+  not_started: { tone: 'off', word: 'Ainda não começou' },
+  extended: { tone: 'good', word: 'Prorrogado' },
+  unconfirmed: { tone: 'warn', word: 'A confirmar' },
+  expired: { tone: 'bad', word: 'Vencido' },
+} as const;
+
+/** Says why an entry is not simply in force, and announces a revocation that is still ahead. */
+const EntryState = ({ state, revokedAt }: MandateEntryState) => {
+  const when = revokedAt && `${day(revokedAt)}, às ${time(revokedAt)}`;
+  if (state === 'revoked') return <StateWord tone="off">Revogada em {when}</StateWord>;
+  return (
+    <>
+      {state !== 'in_force' && <StateWord tone={stateWords[state].tone}>{stateWords[state].word}</StateWord>}
+      {when && <small>Revogação marcada para {when}</small>}
+    </>
+  );
+};
+
+/** An entry's effective term, which its instrument or its delegator may have shortened, and its state. */
+export const EntryTerm = ({ state }: { state: MandateEntryState | undefined }) =>
+  state && (
+    <>
+      <p>
+        {upperFirst(
+          termWords({ from: state.from ?? undefined, until: state.until ?? undefined }) ?? 'sem prazo',
+        )}
+      </p>
+      <EntryState {...state} />
+    </>
+  );
+
+/** List items for rules or approvals, each with its state. Entries that say the same appear once. */
+export const EntryLines = ({
+  words = [],
+  states,
+}: {
+  words: readonly string[] | undefined;
+  states: readonly MandateEntryState[];
+}) =>
+  [
+    ...new Map(
+      words.map((text, index) => [JSON.stringify([text, states[index]]), { text, state: states[index] }]),
+    ),
+  ].map(([key, { text, state }]) => (
+    <li key={key}>
+      <div>
+        <p>{text}</p>
+        {state && <EntryState {...state} />}
+      </div>
+    </li>
+  ));
+
+/** What a lapse does to the company's quorum. `losesQuorum` is null if that is not known. */
+export const AfterLapse = ({ kind, losesQuorum }: { kind: string; losesQuorum: boolean | null }) => {
+  if (kind === 'approval' || kind === 'kept_answer')
+    return <span className="soft">Ordens vão para revisão</span>;
+  if (losesQuorum === null) return <StateWord tone="warn">Quórum não conferido</StateWord>;
+  return losesQuorum ? (
+    <StateWord tone="bad">Há atos sem quórum</StateWord>
+  ) : (
+    <span className="soft">Nenhum ato perde o quórum</span>
+  );
+};

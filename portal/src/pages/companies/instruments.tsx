@@ -1,0 +1,54 @@
+import type { CompanyMandate } from '../../../../src/client/openapi.ts';
+import { Section } from '../../parts/section.tsx';
+import { Table } from '../../parts/table.tsx';
+import { EntryTerm } from './entry-state.tsx';
+import { documentAddress } from './links.tsx';
+import { instrumentName } from './mandate-words.ts';
+
+/** The company's instruments, each with its file, term and the people whom it names. */
+export const Instruments = ({ view }: { view: CompanyMandate }) => {
+  const { cnpj, instruments = [], people = [] } = view.record;
+  if (instruments.length === 0) return null;
+  return (
+    <Section title="Instrumentos">
+      <Table
+        label="Instrumentos"
+        items={instruments.map((instrument, index) => ({ instrument, index }))}
+        keyOf={({ instrument }) => instrument.id}
+        className="mandate stacked"
+        columns={[
+          {
+            name: 'Instrumento',
+            of: ({ instrument }) => {
+              const source = instruments.find(({ id }) => id === instrument.delegatedFrom);
+              return (
+                <>
+                  {instrument.document ? (
+                    <a href={documentAddress(cnpj, instrument.document.replace('sha256:', ''))} download>
+                      {instrumentName(instrument)}
+                    </a>
+                  ) : (
+                    instrumentName(instrument)
+                  )}
+                  {instrument.registry && <small>{instrument.registry}</small>}
+                  {source && <small>Decorre de {instrumentName(source)}</small>}
+                </>
+              );
+            },
+          },
+          { name: 'Vigência', of: ({ index }) => <EntryTerm state={view.states.instruments[index]} /> },
+          {
+            name: 'Nomeia',
+            className: 'soft',
+            of: ({ instrument }) =>
+              [
+                ...new Set(
+                  people.filter((entry) => entry.instrument === instrument.id).map(({ name }) => name),
+                ),
+              ].join(', '),
+          },
+        ]}
+      />
+    </Section>
+  );
+};

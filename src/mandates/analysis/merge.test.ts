@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { mergeRows } from './merge.ts';
+
+const row = (power: string | null, channel: string | null, who: string) => ({
+  power,
+  channel,
+  product: null,
+  amount: { from: 0, upTo: null },
+  who,
+});
+
+const merged = (...rows: ReturnType<typeof row>[]) =>
+  mergeRows(rows).map(({ powers, channels, who }) => [powers, channels, who]);
+
+it('merges powers that say the same, and stops naming those that equal the rest', () => {
+  expect(
+    merged(row('a', null, 'Ana'), row('b', null, 'Bia'), row('c', null, 'Ana'), row(null, null, 'Bia')),
+  ).toEqual([
+    [['a', 'c'], null, 'Ana'],
+    [null, null, 'Bia'],
+  ]);
+});
+
+it('keeps powers apart that differ in one channel', () => {
+  const rows = [
+    row('a', 'app', 'Ana'),
+    row('a', null, 'Bia'),
+    row(null, 'app', 'Bia'),
+    row(null, null, 'Bia'),
+  ];
+  expect(merged(...rows)).toEqual([
+    [['a'], ['app'], 'Ana'],
+    [['a'], null, 'Bia'],
+    [null, null, 'Bia'],
+  ]);
+});

@@ -1,0 +1,41 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ActKind } from './acts.ts';
+
+const dimensions = ['power', 'channel', 'product'] as const;
+
+/** For each dimension, the keys that a row is about; null for all that no other row of its scope names. */
+type Scope = { powers: string[] | null; channels: string[] | null; products: string[] | null };
+
+export type Merged<Row> = Omit<Row, (typeof dimensions)[number]> & Scope;
+
+/** Leaves out a row for acts without an amount if it only repeats the row of the highest amounts. */
+export const withoutRepeats = <Row extends ActKind>(rows: readonly Row[]): Row[] =>
+  rows.filter((row, index) => {
+    const before = rows[index - 1];
+    return before?.amount?.upTo !== null || !isDeepStrictEqual({ ...before, amount: null }, row);
+  });
+
+const mergeBy = (rows: readonly Record<string, unknown>[], depth: number): readonly object[] => {
+  const dimension = dimensions[depth];
+  if (!dimension) return rows;
+  const tables = [...Map.groupBy(rows, (row) => row[dimension])].map(([key, own]) => ({
+    key,
+    table: mergeBy(
+      own.map(({ [dimension]: _, ...rest }) => rest),
+      depth + 1,
+    ),
+  }));
+  return [...Map.groupBy(tables, ({ table }) => JSON.stringify(table)).values()]
+    .map((same) => ({ keys: same.map(({ key }) => key), table: same[0]?.table ?? [] }))
+    .sort((one, other) => Number(one.keys.includes(null)) - Number(other.keys.includes(null)))
+    .flatMap(({ keys, table }) =>
+      table.map((row) => ({ [`${dimension}s`]: keys.includes(null) ? null : keys, ...row })),
+    );
+};
+
+/**
+ * Merges the powers, channels and products whose rows say the same for every amount. Those that say the same as the
+ * unnamed ones are no longer named.
+ */
+export const mergeRows = <Row extends ActKind>(rows: readonly Row[]): Merged<Row>[] =>
+  mergeBy(withoutRepeats(rows), 0) as Merged<Row>[];

@@ -1,0 +1,40 @@
+import { type CliContext, write } from '../../platform/cli/context.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { localUser } from '../../platform/cli/local-user.ts';
+import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { Problem } from '../../platform/http/problem.ts';
+import { openDocumentSigning } from '../../platform/security/document-signing.ts';
+import { loadSigningKeys, signingKeysFile } from '../../platform/security/signing-keys.ts';
+import { formatOf, parseOption } from '../commands/options.ts';
+import { cnpj, day } from '../model/fields.ts';
+import type { Reading } from '../view/schema.ts';
+import { issueStatement } from './statement.ts';
+
+/** Runs `lastro mandates statement`. */
+export const statementCommand = async (
+  context: CliContext,
+  given: string,
+  { at, reading, out }: { at?: string; reading: Reading; out: string },
+): Promise<void> => {
+  const asked = {
+    cnpj: parseOption('<cnpj>', cnpj, given),
+    day: at === undefined ? undefined : parseOption('--at', day, at),
+    reading,
+    format: formatOf(out, ['pdf', 'xlsx']),
+  };
+  const config = context.config();
+  const deps = {
+    db: await context.postgres(),
+    clock: () => new Date(),
+    bank: config.BANK_NAME,
+    keys: await loadSigningKeys({ ...signingKeysFile(config), createIfAbsent: false }),
+    documentSigner: () => openDocumentSigning(config),
+  };
+  const { file } = await issueStatement(deps, asked, { by: `local:${localUser()}` }).catch(
+    (error: unknown) => {
+      throw error instanceof Problem ? new ExpectedError(error.message, 1) : error;
+    },
+  );
+  await writeOutputFile(out, file);
+  await write(context.stdout, `Wrote ${out}\n`);
+};

@@ -1,0 +1,213 @@
+import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { maskCpf } from '../../shared/mask.ts';
+import { type Company, documentOf, type Representative } from '../model/schema.ts';
+import { statesOf } from '../view/ends.ts';
+import type { Moment, Records } from '../view/reading.ts';
+import type { CompanyView, EntryState } from '../view/schema.ts';
+import { cnpjWords, dayWords, instrumentWords } from '../view/words.ts';
+import {
+  actWords,
+  amountWords,
+  approvalScopeWords,
+  instantWords,
+  limitWords,
+  type Names,
+  named,
+  ruleEffectWords,
+  ruleScopeWords,
+  sentence,
+  signersWords,
+  termWords,
+} from './words.ts';
+
+/** A table of a statement. Column widths are fractions of the page's width. */
+export type Section = {
+  title: string;
+  columns: readonly (readonly [title: string, width: number])[];
+  rows: string[][];
+};
+
+/** The text of a statement of powers, which is the same in every format. */
+export type Statement = { title: string; facts: [string, string][]; sections: Section[]; notes: string[] };
+
+export type CitedVersion = {
+  cnpj: string;
+  version: number;
+  since: Date;
+  approver: string | null;
+  isErased: boolean;
+  /** Stored after the version that the day is read from. */
+  isLater: boolean;
+};
+
+type Input = {
+  records: Records;
+  moment: Moment;
+  bank: string;
+  issuedAt: Date;
+  overview: Pick<CompanyView, 'mergedSigning' | 'isWhole'>;
+  names: Names;
+  versions: readonly CitedVersion[];
+};
+
+const citationOf = (
+  { instruments = [] }: Company,
+  { instrument: id, clause, text }: Pick<Representative, 'instrument' | 'clause' | 'text'>,
+): string => {
+  const instrument = instruments.find((one) => one.id === id);
+  const source = sentence([instrument && instrumentWords(instrument), clause && `cláusula ${clause}`]);
+  return sentence([source, text && `“${text}”`], ': ') || 'Não informado';
+};
+
+/** One row for each entry that had begun, with its state in words. */
+const rowsOf = <Entry>(
+  entries: readonly Entry[] = [],
+  states: readonly EntryState[],
+  cells: (entry: Entry, term: string) => string[],
+): string[][] =>
+  entries.flatMap((entry, index) => {
+    const state = states[index];
+    return state && state.state !== 'not_started' ? [cells(entry, termWords(state))] : [];
+  });
+
+const recordSections = (company: Company, at: Date, keyNames: Names): Section[] => {
+  const states = statesOf(company, at);
+  const people = Object.fromEntries((company.people ?? []).map((entry) => [documentOf(entry), entry.name]));
+  const names = { ...keyNames, ...company.facts, ...people };
+  return [
+    {
+      title: 'Representantes',
+      columns: [
+        ['Nome', 0.22],
+        ['Documento', 0.2],
+        ['Cargo e limites', 0.2],
+        ['Situação', 0.16],
+        ['Fundamento', 0.22],
+      ],
+      rows: rowsOf(company.people, states.people, (entry, term) => [
+        entry.name,
+        entry.cpf ? maskCpf(entry.cpf) : cnpjWords(documentOf(entry)),
+        sentence([sentence([entry.role]), limitWords(entry, names)], '. '),
+        term,
+        citationOf(company, entry),
+      ]),
+    },
+    {
+      title: 'Regras',
+      columns: [
+        ['Atos', 0.24],
+        ['Exigência', 0.28],
+        ['Situação', 0.16],
+        ['Fundamento', 0.32],
+      ],
+      rows: rowsOf(company.rules, states.rules, (rule, term) => [
+        ruleScopeWords(rule, names),
+        ruleEffectWords(rule, names),
+        term,
+        citationOf(company, rule),
+      ]),
+    },
+    {
+      title: 'Aprovações',
+      columns: [
+        ['Condição', 0.24],
+        ['Alcance', 0.28],
+        ['Situação', 0.16],
+        ['Fundamento', 0.32],
+      ],
+      rows: rowsOf(company.approvals, states.approvals, (approval, term) => [
+        sentence([named([approval.fact], names)]),
+        approvalScopeWords(approval, names),
+        term,
+        citationOf(company, approval),
+      ]),
+    },
+    {
+      title: 'Instrumentos',
+      columns: [
+        ['Instrumento', 0.24],
+        ['Registro', 0.2],
+        ['Situação', 0.2],
+        ['SHA-256 do arquivo', 0.36],
+      ],
+      rows: rowsOf(company.instruments, states.instruments, (instrument, term) => [
+        instrumentWords(instrument),
+        instrument.registry ?? 'Não informado',
+        term,
+        instrument.document?.replace('sha256:', '').replace(/.{16}(?!$)/g, '$& ') ?? 'Sem arquivo',
+      ]),
+    },
+  ];
+};
+
+const versionSection = (versions: readonly CitedVersion[]): Section => ({
+  title: 'Versões do cadastro',
+  columns: [
+    ['Empresa', 0.24],
+    ['Versão', 0.26],
+    ['Registrada em', 0.22],
+    ['Aprovada por', 0.28],
+  ],
+  rows: versions.map(({ cnpj, version, since, approver, isLater }) => [
+    cnpjWords(cnpj),
+    `Versão ${version}${isLater ? ', só quanto a datas' : ''}`,
+    instantWords(since),
+    approver ?? 'Sem aprovador: aplicada por um operador',
+  ]),
+});
+
+const notesOf = ({ records, overview, versions }: Input): string[] =>
+  [
+    records.own.content.active === false && 'O cadastro está encerrado: ninguém assina por esta empresa.',
+    !overview.isWhole &&
+      'A tabela “Quem assina” está incompleta, porque as regras são extensas demais. Nada se declara sobre os atos que faltam.',
+    records.isBeforeRecord &&
+      'O cadastro é posterior a esta data. Valem as datas que ele informa; as regras sem data de início são presumidas em vigor.',
+    versions.some(({ isErased }) => isErased) &&
+      'Dados pessoais foram apagados destas versões. Quem foi apagado não aparece, e as combinações podem diferir das da época.',
+    'Esta declaração reproduz o cadastro do banco e não autoriza nenhum ato. Não considera o uso de limites por período, o acesso a canais nem as respostas de revisores.',
+  ].filter((note) => note !== false);
+
+/** Words the statement. Each company that represents this one gets its own tables. */
+export const statementOf = (input: Input): Statement => {
+  const { records, moment, overview, names } = input;
+  const company = records.own.content;
+  const rows = overview.mergedSigning;
+  const holdings = new Map([...records.holdings.values()].map(({ content }) => [content.cnpj, content]));
+  holdings.delete(company.cnpj);
+  const sections: Section[] = [
+    {
+      title: 'Quem assina',
+      columns: [
+        ['Ato', 0.28],
+        ['Valor', 0.24],
+        ['Quem assina', 0.48],
+      ],
+      rows: rows.map((row) => [actWords(row, rows, names), amountWords(row), signersWords(row)]),
+    },
+    ...recordSections(company, moment.at, names),
+    ...[...holdings.values()].flatMap((holding) =>
+      recordSections(holding, moment.at, names).map((one) => ({
+        ...one,
+        title: `${one.title} de ${holding.name}`,
+      })),
+    ),
+    versionSection(input.versions),
+  ];
+  const reading =
+    moment.reading === 'known' ? 'Conforme o que se sabe na emissão' : 'Conforme o cadastro naquele dia';
+  return {
+    title: 'Declaração de poderes',
+    facts: [
+      ['Empresa', `${company.name}, CNPJ ${cnpjWords(company.cnpj)}`],
+      [
+        'Situação em',
+        moment.isToday ? instantWords(moment.at) : `${dayWords(dayInBrazil(moment.at))}, ao fim do dia`,
+      ],
+      ['Leitura', reading],
+      ['Emitida por', `${input.bank}, em ${instantWords(input.issuedAt)} (horário de Brasília)`],
+    ],
+    sections: sections.filter((section) => section.rows.length > 0),
+    notes: notesOf(input),
+  };
+};

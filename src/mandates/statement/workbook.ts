@@ -1,0 +1,48 @@
+import { textTableFile } from '../../platform/files/writers/text-table.ts';
+import type { Statement } from './content.ts';
+
+const titles = [
+  'Seção',
+  'Item',
+  'Documento',
+  'Alcance',
+  'Quem assina',
+  'Situação',
+  'Fundamento',
+  'Registro',
+  'Aprovada por',
+];
+
+/** The workbook's column for each table column that is not the first of its table and has another title. */
+const placed: Record<string, string> = {
+  Valor: 'Alcance',
+  'Cargo e limites': 'Alcance',
+  Exigência: 'Quem assina',
+  'SHA-256 do arquivo': 'Documento',
+  Versão: 'Alcance',
+  'Registrada em': 'Registro',
+};
+
+/** Returns a statement as one sheet, which can be filtered by section. */
+export const statementWorkbook = ({ title, facts, sections, notes }: Statement): Promise<Buffer> => {
+  const rows: Record<string, string | undefined>[] = [
+    ...facts.map(([name, text]) => ({ Seção: title, Item: name, Alcance: text })),
+    ...notes.map((note) => ({ Seção: title, Item: 'Observação', Alcance: note })),
+    ...sections.flatMap((section) =>
+      section.rows.map((cells) => ({
+        Seção: section.title,
+        ...Object.fromEntries(
+          section.columns.map(([name], index) => [
+            index === 0 ? 'Item' : (placed[name] ?? name),
+            cells[index],
+          ]),
+        ),
+      })),
+    ),
+  ];
+  return textTableFile(
+    'xlsx',
+    titles,
+    rows.map((row) => titles.map((name) => row[name] ?? null)),
+  );
+};

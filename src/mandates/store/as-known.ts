@@ -1,0 +1,66 @@
+import type { Db } from '../../platform/postgres/pool.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
+import type { Versioned } from '../model/holdings.ts';
+import { chainOf, termOf } from '../model/instruments.ts';
+import type { Company, Representative } from '../model/schema.ts';
+import { readRecordAsOf } from './history.ts';
+import { companyAsKnown } from './known-at.ts';
+import { readVersionAt } from './records.ts';
+
+const startUnknown = 'O cadastro é posterior a esta data e não diz desde quando a pessoa exerce o cargo.';
+
+/**
+ * The entries of a company's first version that have no start date, as they apply to an earlier day. Rules and refusals
+ * are assumed to have held and approvals are not. A representative is uncertain, unless their instrument was already
+ * issued; leaving them out would lower the number that `all` and `majority` ask for.
+ */
+const undatedPart = (first: Company, day: string, assumesAll: boolean): Company => {
+  const { instruments: _, people = [], rules = [], approvals = [], ...company } = first;
+  const isUndated = (entry: Pick<Representative, 'from' | 'instrument'>): boolean =>
+    termOf(first, entry).from === undefined;
+  const wasIssued = ({ instrument }: Representative): boolean =>
+    (chainOf(first, instrument)[0]?.issued ?? '9') <= day;
+  return {
+    ...company,
+    people: people
+      .filter(isUndated)
+      .map((entry) =>
+        assumesAll || wasIssued(entry)
+          ? entry
+          : { ...entry, reservations: [...(entry.reservations ?? []), startUnknown] },
+      ),
+    rules: rules.filter(isUndated),
+    approvals: approvals.filter((approval) => isUndated(approval) && approval.holds === false),
+  };
+};
+
+/**
+ * A company's terms at an instant, as known today ("Look back and export" in `docs/mandates.md`). Unlike `readRecord`,
+ * it also answers for an instant before the oldest stored version, and then sets `isBeforeRecord`. Null if the company
+ * is not stored.
+ * @param undated how a representative without a start date counts before the oldest version
+ */
+export const readCompanyAsKnown = async (
+  db: Db,
+  cnpj: string,
+  at: Date,
+  { undated = 'uncertain' }: { undated?: 'uncertain' | 'assumed' } = {},
+): Promise<(Versioned & { isBeforeRecord: boolean }) | null> => {
+  if (await readVersionAt(db, cnpj, at)) {
+    const known = await readRecordAsOf(db, { kind: 'companies', key: cnpj, at });
+    return known && { ...known, isBeforeRecord: false };
+  }
+  const { rows } = await db.query<Versioned>(
+    `SELECT versao AS version, conteudo::json AS content FROM versoes_mandato
+     WHERE tipo = 'companies' AND chave = $1 ORDER BY versao`,
+    [cnpj],
+  );
+  const [first] = rows;
+  if (!first) return null;
+  const versions = rows.map(({ content }) => content);
+  const content = companyAsKnown(
+    undatedPart(first.content, dayInBrazil(at), undated === 'assumed'),
+    versions,
+  );
+  return { version: first.version, content, isBeforeRecord: true };
+};

@@ -1,0 +1,102 @@
+import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { endOfDay } from '../../shared/local-days.ts';
+import { earliest, type Term, termOf } from '../model/instruments.ts';
+import { grantOf, grantTermOf } from '../model/members.ts';
+import type { Company, Instrument, Representative } from '../model/schema.ts';
+import type { EntryState } from './schema.ts';
+import { instrumentWords } from './words.ts';
+
+export const endKinds = ['term', 'instrument', 'rule', 'approval'] as const;
+
+/** The end of an entry of a record. `index` is the entry's position in its list. */
+export type End = {
+  kind: (typeof endKinds)[number];
+  index: number;
+  /** The first instant at which it no longer holds. */
+  at: string;
+  /** The last day on which it holds. */
+  day: string;
+  isRevocation: boolean;
+};
+
+/** The last valid day of something that ends at this instant. */
+export const lastDayOf = (end: string): string => dayInBrazil(new Date(Date.parse(end) - 1));
+
+/** A sub-delegation also ends with the grant that it depends on. Revocations are not considered. */
+const lastDayInOffice = (company: Company, entry: Representative): string | undefined => {
+  const chain = new Set<Representative>();
+  for (let one: Representative | undefined = entry; one && !chain.has(one); one = grantOf(company, one).grant)
+    chain.add(one);
+  const terms = [...chain].map((one) => termOf(company, one));
+  return earliest(...terms.map((term) => (term.afterTerm ? term.afterTermUntil : term.until)));
+};
+
+const instrumentTerm = (company: Company, { id }: Instrument): Term => termOf(company, { instrument: id });
+
+const revokesFirst = ({ revokedAt }: Term, last: string | undefined): boolean =>
+  revokedAt !== undefined && (last === undefined || Date.parse(revokedAt) < Date.parse(endOfDay(last)));
+
+const endsOfEntry = (kind: End['kind'], index: number, term: Term, last: string | undefined): End[] => {
+  const expiries = [...new Set([earliest(term.until, last), last])].flatMap((day) =>
+    day === undefined || day.startsWith('9999') || revokesFirst(term, day)
+      ? []
+      : [{ kind, index, at: endOfDay(day), day, isRevocation: false }],
+  );
+  const { revokedAt: at } = term;
+  return at !== undefined && revokesFirst(term, last)
+    ? [...expiries, { kind, index, at, day: lastDayOf(at), isRevocation: true }]
+    : expiries;
+};
+
+/** Every expiry and revocation in a record, earliest first. A term with an extension ends twice. */
+export const endsOf = (company: Company): End[] => {
+  const { people = [], instruments = [], rules = [], approvals = [] } = company;
+  const plain = (kind: End['kind'], index: number, term: Term): End[] =>
+    endsOfEntry(kind, index, term, term.until);
+  return [
+    ...people.flatMap((entry, index) =>
+      endsOfEntry('term', index, grantTermOf(company, entry), lastDayInOffice(company, entry)),
+    ),
+    ...instruments.flatMap((one, index) => plain('instrument', index, instrumentTerm(company, one))),
+    ...rules.flatMap((rule, index) => plain('rule', index, termOf(company, rule))),
+    ...approvals.flatMap((approval, index) => plain('approval', index, termOf(company, approval))),
+  ].sort((one, other) => Date.parse(one.at) - Date.parse(other.at));
+};
+
+/** What ends, in the record's own words.  */
+export const subjectOf = (
+  { people, instruments, rules, approvals, facts }: Company,
+  { kind, index }: Pick<End, 'kind' | 'index'>,
+): { name: string; role: string | null } => {
+  if (kind === 'term') return { name: people?.[index]?.name ?? '', role: people?.[index]?.role ?? null };
+  if (kind === 'rule') return { name: rules?.[index]?.id ?? String(index + 1), role: null };
+  if (kind === 'instrument') {
+    const instrument = instruments?.[index];
+    return { name: instrument ? instrumentWords(instrument) : '', role: null };
+  }
+  const fact = approvals?.[index]?.fact ?? '';
+  return { name: facts?.[fact] ?? fact, role: null };
+};
+
+const stateOf = (term: Term, last: string | undefined, at: Date): EntryState => {
+  const day = dayInBrazil(at);
+  const revokedAt = revokesFirst(term, last) ? (term.revokedAt ?? null) : null;
+  const dates = { from: term.from ?? null, until: earliest(term.until, last) ?? null, revokedAt };
+  if (revokedAt !== null && new Date(revokedAt) <= at) return { state: 'revoked', ...dates };
+  if (last !== undefined && last < day) return { state: 'expired', ...dates };
+  if (term.from !== undefined && term.from > day) return { state: 'not_started', ...dates };
+  if (term.until === undefined || term.until >= day) return { state: 'in_force', ...dates };
+  return { state: term.afterTerm === 'stays' ? 'extended' : 'unconfirmed', ...dates };
+};
+
+/** The state of each entry of a record at an instant, in the order of the record's lists. */
+export const statesOf = (company: Company, at: Date) => {
+  const { people = [], instruments = [], rules = [], approvals = [] } = company;
+  const plain = (term: Term): EntryState => stateOf(term, term.until, at);
+  return {
+    people: people.map((entry) => stateOf(grantTermOf(company, entry), lastDayInOffice(company, entry), at)),
+    instruments: instruments.map((one) => plain(instrumentTerm(company, one))),
+    rules: rules.map((rule) => plain(termOf(company, rule))),
+    approvals: approvals.map((approval) => plain(termOf(company, approval))),
+  };
+};
