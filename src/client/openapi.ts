@@ -157,6 +157,23 @@ export type PresentedPerson = {
   notes: string[];
 };
 
+export type PowerGround = {
+  company: string;
+  version: number;
+  approver: string | null;
+  text: string;
+  citations: {
+    kind: 'grant' | 'rule' | 'approval';
+    subject: string;
+    people: string[];
+    source: string | null;
+    instrument: { kind: string; title: string | null; issued: string | null; registry: string | null } | null;
+    clause: string | null;
+    text: string | null;
+    documents: { sha256: string; name: string | null }[];
+  }[];
+};
+
 export type PartyPresentation = {
   verdict: 'quorum' | 'no_quorum' | 'undetermined';
   headline: string;
@@ -170,6 +187,7 @@ export type PartyPresentation = {
   validity: string | null;
   role: string;
   reviews: string[];
+  grounds?: PowerGround[];
 };
 
 export type QuorumOutput = {

@@ -7,6 +7,12 @@ export { readAreaNames } from './records/reference-routes.ts';
 export { guardUnconfirmed } from './restore/guard.ts';
 export { replayMandates } from './restore/replay.ts';
 export { listUnconfirmed } from './restore/unconfirmed.ts';
+export {
+  type Citation,
+  type CitedMandate,
+  type MandateProvenance,
+  readProvenance,
+} from './source/citations.ts';
 export { isOnlyFromMandates } from './source/responses.ts';
 export { withMandates } from './source/sources.ts';
 export { approveCeiling, listOpenCeilings } from './store/answer-ceilings.ts';

@@ -28,6 +28,8 @@ export type Compiled = {
   binding: Rule[];
   /** Shareholders whose role is not counted by weight in any rule. */
   otherHolders: Office[];
+  /** The groups of the roles that a group is made of. */
+  rolesOf: (group: string) => string[];
   precedence: Precedence;
   facts: Fact[];
   approvals: Approval[];
@@ -178,6 +180,7 @@ export const compile = (company: Company, options: CompileOptions): Compiled => 
     stated,
     binding,
     otherHolders: holders.otherHolders,
+    rolesOf: roles.rolesOf,
     precedence: { clauses, delegators: delegatorsOf(roles, rules) },
     facts: namesIn(stated, ['needs', 'unless']).map((id) => {
       const plain = id.slice(prefix.length);

@@ -8,9 +8,12 @@ import { type Company, documentOf, type Representative } from './schema.ts';
 
 export type { Versioned };
 
+/** One of a mandate's records as it was compiled. `prefix` is that of its ids. */
+export type CompiledPart = Versioned & { prefix: string; compiled: Compiled };
+
 /** A company's mandate for every power, together with those of the companies that represent it. */
 export type Mandate = Required<Pick<CompanyPowers, 'representatives' | 'grantors'>> &
-  Omit<Compiled, 'stated' | 'binding' | 'otherHolders'>;
+  Omit<Compiled, 'stated' | 'binding' | 'otherHolders' | 'rolesOf'> & { parts: CompiledPart[] };
 
 /**
  * Builds a rule that sends the order to review if a holding's mandate is missing or circular, since that
@@ -47,11 +50,17 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
   // inherits only membership limits.
   const isSingle = (entry: Representative): boolean =>
     entries.get(documentOf(entry))?.length === 1 && !(entry.cpf !== undefined && delegators.has(entry.cpf));
-  const compiled = parts.map((part, index) => {
+  const records = parts.map((part, index) => {
     const prefix = index === 0 ? '' : `pj${index}:`;
-    return asPart(part, compile(part.content, { version: part.version, prefix, limitsPerson: isSingle }));
+    return {
+      ...part,
+      prefix,
+      compiled: compile(part.content, { version: part.version, prefix, limitsPerson: isSingle }),
+    };
   });
+  const compiled = records.map((part) => asPart(part, part.compiled));
   return {
+    parts: records,
     representatives: [...Map.groupBy(listed, ({ id }) => id)].map(
       ([document, own]): Signer => ({
         document,

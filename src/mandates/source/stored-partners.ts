@@ -12,6 +12,7 @@ import { withoutFormerPeople } from '../model/former.ts';
 import { mandateOf, powersFor } from '../model/powers.ts';
 import { type Catalog, parametersOf, referenceDataOf, withBuiltIn } from '../model/reference-data.ts';
 import { readHoldings, readOwnOrHeadOffice, readRecord, readStoredCatalog } from '../store/records.ts';
+import { citationsOf } from './citations.ts';
 import { responseOf } from './responses.ts';
 
 /** With `asOf`, companies and people are read as of that instant. */
@@ -63,8 +64,9 @@ export const storedPowers = async (
   const versions = Object.fromEntries(
     [own, ...holdings.values()].map(({ content, version }) => [content.cnpj, version]),
   );
-  const powers = { ...powersFor(own.content, mandateOf(own, holdings), power), company };
-  return responseOf('powers', withoutFormerPeople(powers, asOf ?? clock()), clock(), { versions });
+  const mandate = mandateOf(own, holdings);
+  const powers = withoutFormerPeople({ ...powersFor(own.content, mandate, power), company }, asOf ?? clock());
+  return responseOf('powers', powers, clock(), { versions, citations: citationsOf(mandate, powers) });
 };
 
 /**

@@ -10,6 +10,7 @@ import {
 } from '../../platform/files/writers/pdf-sheet.ts';
 import { signaturePlaceholder } from '../../platform/security/document-signing.ts';
 import { maskCpf } from '../../shared/mask.ts';
+import { withFullStop } from '../../shared/written/sentence.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
 import { writeAnnex } from './annex.ts';
@@ -97,7 +98,7 @@ const writeFacts = (sheet: Sheet, { order, domains, area }: DecisionDocument): v
 
 const writePeople = (sheet: Sheet, { people, presentation }: PartyView, isCurrent: boolean): void => {
   if (presentation.people.length === 0) return;
-  const widths = [0.27, 0.17, 0.17, 0.39];
+  const widths = [0.26, 0.21, 0.2, 0.33];
   const cells = (texts: readonly string[], style: Omit<Cell, 'text' | 'width'>): Cell[] =>
     texts.map((text, index) => ({ size: 8.5, ...style, text, width: widths[index] ?? 0 }));
   const shown = presentation.people
@@ -147,7 +148,7 @@ const writeParty = (
   sheet.heading(
     `${role}: ${party.name ?? numberOf(party)}${party.name && party.role === 'guarantor' ? `, ${numberOf(party)}` : ''}`,
   );
-  if (verdict !== 'quorum' && !isSaid(headline)) sheet.text('P', `${headline}.`);
+  if (verdict !== 'quorum' && !isSaid(headline)) sheet.text('P', withFullStop(headline));
   if (rule && !isSaid(rule)) sheet.text('P', rule);
   writePeople(
     sheet,
@@ -164,17 +165,44 @@ const writeParty = (
       gap: 2,
     });
     for (const [index, { text }] of shown.entries())
-      sheet.text('P', `${index + 1}. ${text}.`, { indent: 10, gap: 1 });
+      sheet.text('P', withFullStop(`${index + 1}. ${text}`), { indent: 10, gap: 1 });
     inAnnex(sheet, combinationsTotal - shown.length, 'combinação', 'combinações');
   }
   if (remedies.length > 0) sheet.text('P', 'O que resolve:', { font: 'bold', size: 9, gap: 2 });
   for (const [index, { steps, outcome }] of remedies.slice(0, max.remedies).entries())
-    sheet.text('P', `${index + 1}. ${steps.map(({ text }) => text).join('; ')}. ${outcome}.`, {
-      indent: 10,
-      gap: 1,
-    });
+    sheet.text(
+      'P',
+      `${index + 1}. ${[steps.map(({ text }) => text).join('; '), outcome].map(withFullStop).join(' ')}`,
+      {
+        indent: 10,
+        gap: 1,
+      },
+    );
   if (reviews.length > 0) sheet.heading('Revisão e aprovações');
   for (const review of reviews) sheet.text('P', review);
+};
+
+const writeGrounds = (sheet: Sheet, { parties }: OrderView): void => {
+  const grounds = parties.flatMap(({ presentation }) => presentation.grounds ?? []);
+  if (grounds.length > 0) sheet.heading('Origem dos poderes');
+  for (const { text, citations } of grounds) {
+    sheet.text('P', text, { size: 9 });
+    for (const { subject, source, text: wording, documents } of citations) {
+      sheet.text('P', withFullStop(source ? `${subject}: ${source}` : subject), {
+        size: 8.5,
+        indent: 10,
+        gap: 1,
+      });
+      const detail = { size: 8, colour: colours.faint, indent: 20, gap: 1 };
+      if (wording) sheet.text('P', `“${wording.replace(/\s+/g, ' ')}”`, detail);
+      for (const { name, sha256 } of documents)
+        sheet.text('P', `Arquivo${name ? ` ${name}` : ''}, SHA-256 ${sha256}`, {
+          ...detail,
+          font: 'small',
+          size: 7,
+        });
+    }
+  }
 };
 
 const writeSignatures = (sheet: Sheet, { signing }: OrderView): void => {
@@ -220,7 +248,7 @@ const writeFirstPage = (document: PDFKit.PDFDocument, sheet: Sheet, content: Dec
   sheet.line(tones[tone], 1.6);
   document.y += 7;
   sheet.text('P', label.toLocaleUpperCase('pt-BR'), { font: 'bold', size: 9, colour: tones[tone] });
-  sheet.text('H2', `${headline}.`, { font: 'bold', size: 12.5, gap: 4 });
+  sheet.text('H2', withFullStop(headline), { font: 'bold', size: 12.5, gap: 4 });
   sheet.text('P', details.join(' '), { gap: 7 });
   sheet.line();
   for (const party of order.parties) writeParty(sheet, order, party);
@@ -253,6 +281,8 @@ export const decisionPages = (content: DecisionDocument): Promise<Buffer> => {
   });
   const sheet = openSheet(document);
   writeFirstPage(document, sheet, content);
+  // Clauses can be long, so they follow what must stay on the first page.
+  writeGrounds(sheet, order);
   document.addPage();
   writeAnnex(sheet, order, attachments);
   for (const { text, ...file } of attachments) {

@@ -1,5 +1,6 @@
 import type { Notification } from '../../partners/partners.ts';
 import type { Presentation } from '../../quorum/quorum.ts';
+import { withFullStop } from '../../shared/written/sentence.ts';
 import { decidingParty, type OpenOrder } from '../model.ts';
 import type { StoredParty } from '../view/stored-parties.ts';
 import { orderWordings } from './wording.ts';
@@ -24,7 +25,7 @@ const signingLines = ({ presentation }: PresentedParty, to: string): string[] =>
   const { headline, rule, combinations, combinationsTotal, validity } = presentation;
   const own = combinations.filter(({ people }) => people.includes(to)).slice(0, maxCombinations);
   return [
-    `${headline}.`,
+    withFullStop(headline),
     ...(rule ? [rule] : []),
     ...(combinationsTotal > 1 && own.length > 0
       ? ['Combinações de que você faz parte:', ...own.map(({ text }) => `- ${text}`)]
@@ -36,7 +37,7 @@ const signingLines = ({ presentation }: PresentedParty, to: string): string[] =>
 const refusalLines = ({
   presentation: { headline, rule, details, people, remedies },
 }: PresentedParty): string[] => [
-  `${headline}.`,
+  withFullStop(headline),
   ...(rule ? [rule] : []),
   ...details,
   ...people

@@ -1,4 +1,5 @@
 import type { Verdict } from '../../quorum/contract.ts';
+import { withSingleStops } from '../../shared/written/sentence.ts';
 import { decidingParty, type FailureReason, type OrderTerms, type WaitReason } from '../model.ts';
 import type { Signing } from '../signing/schema.ts';
 import type { OrderPresentation, PartyPresentation } from './schema.ts';
@@ -229,7 +230,7 @@ export const presentOrder = (
   const signersDeclared = !consultsPowers && order.parties.some(({ type }) => type === 'company');
   return {
     ...state,
-    details: signersDeclared ? [words.declared, ...state.details] : state.details,
+    details: (signersDeclared ? [words.declared, ...state.details] : state.details).map(withSingleStops),
     signersDeclared,
     signable: state.tone === 'good' && order.signing?.state !== 'signed',
     lastValidDay: (hasQuorum && firstToLapse(order.parties)?.presentation.lastValidDay) || null,

@@ -1,6 +1,37 @@
 import { z } from 'zod';
 import { presentationSchema } from '../../quorum/quorum.ts';
 
+const citationSchema = z.object({
+  kind: z.enum(['grant', 'rule', 'approval']),
+  subject: z.string().describe('What is cited, such as "Helena Prado, diretor".'),
+  people: z.array(z.string()).describe('The ids of those whose power rests on it.'),
+  source: z.string().nullable().describe('The clause and the instrument in words.'),
+  instrument: z
+    .object({
+      kind: z.string(),
+      title: z.string().nullable(),
+      issued: z.string().nullable(),
+      registry: z.string().nullable(),
+    })
+    .nullable(),
+  clause: z.string().nullable(),
+  text: z.string().nullable().describe('The wording of the clause.'),
+  documents: z.array(z.object({ sha256: z.string(), name: z.string().nullable() })),
+});
+
+const groundSchema = z
+  .object({
+    company: z.string().describe('The CNPJ of the stored mandate: the party, its head office or a holding.'),
+    version: z.int(),
+    approver: z
+      .string()
+      .nullable()
+      .describe('Null if an operator applied the version, or retention has removed it.'),
+    text: z.string().describe('The company, version and approver in words.'),
+    citations: z.array(citationSchema),
+  })
+  .meta({ title: 'PowerGround' });
+
 /** A party's presentation, extended with its role and reviews in the order. */
 export const partyPresentationSchema = presentationSchema
   .extend({
@@ -8,6 +39,12 @@ export const partyPresentationSchema = presentationSchema
     reviews: z
       .array(z.string())
       .describe('Review results: the question, the answer, the reviewer and the document.'),
+    grounds: z
+      .array(groundSchema)
+      .optional()
+      .describe(
+        "What the signers' powers rested on at the decision. Only for a stored order whose party has a quorum by a stored mandate.",
+      ),
   })
   .meta({ title: 'PartyPresentation' });
 
@@ -36,5 +73,6 @@ export const orderPresentationSchema = z
   })
   .meta({ title: 'OrderPresentation' });
 
+export type Ground = z.output<typeof groundSchema>;
 export type PartyPresentation = z.output<typeof partyPresentationSchema>;
 export type OrderPresentation = z.output<typeof orderPresentationSchema>;

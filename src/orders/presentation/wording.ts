@@ -1,3 +1,4 @@
+import type { Citation } from '../../mandates/mandates.ts';
 import type { PartnerName } from '../../partners/partners.ts';
 
 const timeZone = 'America/Sao_Paulo';
@@ -23,6 +24,39 @@ export const systemNames: Readonly<Record<string, string>> = {
   registry: 'cadastro único',
   notifications: 'notificações',
 } satisfies Record<PartnerName, string>;
+
+type Instrument = Citation['instrument'];
+
+/** Each kind of instrument, with the preposition that Portuguese puts before it. */
+const instrumentNames: Readonly<Record<NonNullable<Instrument>['kind'], [of: string, name: string]>> = {
+  contrato_social: ['do', 'contrato social'],
+  estatuto: ['do', 'estatuto'],
+  ata: ['da', 'ata'],
+  procuracao: ['da', 'procuração'],
+  substabelecimento: ['do', 'substabelecimento'],
+  outro: ['do', 'documento'],
+};
+
+type SourceWords = { locale: string; clause: string; of?: string; issued: string; registry: string };
+
+/** Builds citations such as "Cláusula 7ª do contrato social (5ª alteração; de 01/02/2020; registro JUCESP 123)". */
+const sourceIn = (words: SourceWords) => {
+  const { day } = formats(words.locale);
+  return (clause: string | undefined, instrument: Instrument): string | null => {
+    // "Art. 12" and "Cláusula 7ª" need no label.
+    const number = clause && (/^(art|cl[aá]us|item|§)/i.test(clause) ? clause : `${words.clause} ${clause}`);
+    if (!instrument) return number ?? null;
+    const { kind, title, issued, registry } = instrument;
+    const [of, name] = instrumentNames[kind];
+    const details = [
+      title,
+      issued && `${words.issued} ${day(`${issued}T12:00:00-03:00`)}`,
+      registry && `${words.registry} ${registry}`,
+    ].filter(Boolean);
+    const text = `${number ? `${number} ${words.of ?? of} ` : ''}${name}${details.length > 0 ? ` (${details.join('; ')})` : ''}`;
+    return text.charAt(0).toUpperCase() + text.slice(1);
+  };
+};
 
 const ptBr = {
   ...formats('pt-BR'),
@@ -92,6 +126,14 @@ const ptBr = {
   alreadySigned: (names: string, count: number) => `Já ${count > 1 ? 'assinaram' : 'assinou'} ${names}.`,
   missing: (sets: readonly string[]) => `Falta a assinatura de ${sets.join('; ou de ')}.`,
   deadline: (when: string) => `Prazo para assinar: ${when}.`,
+  ground: {
+    record: (company: string, version: number) => `Cadastro de ${company}, versão ${version}`,
+    stored: (approver: string | null, when: string): string =>
+      approver ? `aprovada por ${approver} em ${when}` : `gravada por um operador em ${when}, sem aprovador`,
+    rule: (names: string) => `Regra de assinatura de ${names}`,
+    approval: (fact: string) => `Condição: ${fact}`,
+    source: sourceIn({ locale: 'pt-BR', clause: 'Cláusula', issued: 'de', registry: 'registro' }),
+  },
   review: {
     subject: (kind: string, name: string): string =>
       ({ rule: 'Regra', fact: 'Condição', term: `Mandato de ${name}` })[kind] ?? `Ressalva de ${name}`,
@@ -176,6 +218,22 @@ const english: OrderWording = {
   alreadySigned: (names) => `Signed so far: ${names}.`,
   missing: (sets) => `Still missing: ${sets.join('; or ')}.`,
   deadline: (when) => `Signing deadline: ${when}.`,
+  ground: {
+    record: (company, version) => `Mandate of ${company}, version ${version}`,
+    stored: (approver, when) =>
+      approver
+        ? `approved by ${approver} on ${when}`
+        : `applied by an operator on ${when}, without an approver`,
+    rule: (names) => `Signing rule for ${names}`,
+    approval: (fact) => `Condition: ${fact}`,
+    source: sourceIn({
+      locale: 'en-GB',
+      clause: 'Clause',
+      of: 'of the',
+      issued: 'dated',
+      registry: 'registry',
+    }),
+  },
   review: {
     subject: (kind, name) =>
       ({ rule: 'Rule', fact: 'Condition', term: `Term of ${name}` })[kind] ?? `Reservation of ${name}`,

@@ -12,6 +12,7 @@ import { loadInputs } from '../store.ts';
 import type { OrderView } from '../view/view.ts';
 import { aboutFact, aboutRule, aboutTerm, hashesOfRule, hashOf } from './about.ts';
 import { relativeDoubtOf } from './relatives.ts';
+import { relevanceOf } from './relevance.ts';
 import { type BoundResolution, evaluatedMembership, reservationAt } from './resolution.ts';
 import { resolutionSchema } from './review.ts';
 
@@ -84,8 +85,8 @@ type Open = Question extends infer One
     : never
   : never;
 
-const openQuestions = ({ decision, people, type }: Party, input: QuorumInput): Open[] => {
-  if (decision.verdict !== 'undetermined') return [];
+/** Every doubt of a party's decision, as a question. */
+const allQuestions = ({ decision, people, type }: Party, input: QuorumInput): Open[] => {
   const groupNames = new Map(Object.entries((input.context?.groupNames ?? {}) as Record<string, string>));
   const group = (id: string) => ({ id, name: groupNames.get(id) ?? id });
   const person = (id: string) => ({
@@ -153,6 +154,21 @@ const openQuestions = ({ decision, people, type }: Party, input: QuorumInput): O
         }),
       ),
   ];
+};
+
+/** The questions whose answer can change a party's result. A review may still answer the others. */
+const openQuestions = (party: Party, input: QuorumInput): Open[] => {
+  if (party.decision.verdict !== 'undetermined') return [];
+  const all = allQuestions(party, input);
+  // A person's spouse and assistants are added by the answers, and an incomplete source hides what matters.
+  if (party.type === 'person' || input.unavailable?.length) return all;
+  const matters = relevanceOf(input, party.decision);
+  return all.filter((question) => {
+    if (question.kind === 'fact') return matters.fact(question.fact);
+    if (question.kind === 'rule') return matters.rule(question.rule);
+    if (question.kind === 'term') return matters.term(question.person.id, question.group.id);
+    return question.kind === 'relative' || matters.reservation(question.person.id, question.group?.id);
+  });
 };
 
 const earlierOf = (question: Open, party: number, answers: readonly EarlierAnswer[]): Question['earlier'] => {

@@ -2,7 +2,7 @@ import type { FieldViolation } from '../../platform/http/problem.ts';
 import type { Fact, Membership, QuorumInput, Reservation, Rule } from '../../quorum/contract.ts';
 import { namesIn, parseInput } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import type { OrderView } from '../view/view.ts';
+import type { OrderView } from '../view/schema.ts';
 import { aboutFact, aboutRule, aboutTerm, hashesOfRule, hashOf } from './about.ts';
 import { relativeDoubtOf } from './relatives.ts';
 import type { Resolution } from './review.ts';

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
 import { type Principal, visibleAreas } from '../../platform/http/auth.ts';
+import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { recordedEvidence } from '../assembly/facts.ts';
 import type { Reader } from '../callers.ts';
 import type { DecidingDeps } from '../dependencies.ts';
@@ -8,6 +9,7 @@ import { decideUnstored, type Simulation } from '../simulation.ts';
 import { loadOrder } from '../store.ts';
 import type { waitingReviewsSchema } from '../view/desk-schema.ts';
 import { type SummaryRow, summaryColumns, summaryOf } from '../view/summary.ts';
+import { doubtsOf } from './doubts.ts';
 import type { Review } from './review.ts';
 import { bindResolutions, orderInDoubt } from './review-order.ts';
 
@@ -15,20 +17,22 @@ export type WaitingReviews = z.output<typeof waitingReviewsSchema>;
 
 const maxListed = 100;
 
+type Undetermined = { input: QuorumInput; output: QuorumOutput };
+
+const countDoubts = (parties: readonly Undetermined[]): WaitingReviews['items'][number]['doubts'] => {
+  const doubts = parties.flatMap(({ input, output }) => doubtsOf(input, output));
+  const rules = doubts.filter(({ kind }) => kind === 'rule').length;
+  return { reservations: doubts.length - rules, rules };
+};
+
 /** Returns the orders that are waiting for a review, earliest deadline first, and their total count. */
 export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal): Promise<WaitingReviews> => {
-  const { rows } = await db.query<
-    SummaryRow & { duvidas: WaitingReviews['items'][number]['doubts']; total: number }
-  >(
+  const { rows } = await db.query<SummaryRow & { indecisas: Undetermined[]; total: number }>(
     `SELECT ${summaryColumns}, e.pedido - '{metadata,representatives,signing}'::text[] AS pedido, e.total,
-       (SELECT json_build_object(
-          'reservations', coalesce(sum(jsonb_array_length(jsonb_path_query_array(p.saida::jsonb,
-            '$.people[*].reasons[*] ? (@.code == "other")'))), 0),
-          'rules', coalesce(sum(jsonb_array_length(jsonb_path_query_array(p.entrada::jsonb,
-            '$.rules[*] ? (@.coverage == "unknown" && (@.power == $power || @.power == "*"))', jsonb_build_object('power', e.poder)))), 0))
+       (SELECT coalesce(json_agg(json_build_object('input', p.entrada::json, 'output', p.saida::json)), '[]')
         FROM (SELECT veredito, entrada, saida FROM partes WHERE envelope_id = e.envelope_id
           UNION ALL SELECT h->>'verdict', h->>'input', h->>'output' FROM json_array_elements(e.decisao_suspensa) h) p
-        WHERE p.veredito = 'undetermined') AS duvidas
+        WHERE p.veredito = 'undetermined') AS indecisas
      FROM (
        SELECT *, count(*) OVER ()::int AS total FROM envelopes
        WHERE motivo_espera IS NOT NULL AND motivo_espera = 'needs_review' AND ($1::text[] IS NULL OR area_id = ANY ($1))
@@ -37,7 +41,7 @@ export const waitingReviews = async ({ db }: { db: Pool }, principal: Principal)
     [visibleAreas(principal)],
   );
   return {
-    items: rows.map((row) => ({ ...summaryOf(row), doubts: row.duvidas })),
+    items: rows.map((row) => ({ ...summaryOf(row), doubts: countDoubts(row.indecisas) })),
     total: rows[0]?.total ?? 0,
   };
 };

@@ -358,3 +358,6 @@ export const areasSchema = z
     title: 'Areas',
     examples: [{ items: [{ areaId: 'CRD01', name: 'Crédito a Empresas' }], all: false }],
   });
+
+/** The full view of an order. It includes representatives' CPFs, but masks their contact details. */
+export type OrderView = z.output<typeof orderSchema>;

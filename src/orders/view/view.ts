@@ -1,6 +1,6 @@
-import type { z } from 'zod';
+import type { MandateProvenance } from '../../mandates/mandates.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
+import type { QuorumInput } from '../../quorum/contract.ts';
 import type { DecisionToExplain, Explained, Language } from '../../quorum/quorum.ts';
 import { maskEmail, maskPhone } from '../../shared/mask.ts';
 import { type ReviewRecord, reviewRecordsSql } from '../assembly/review-records.ts';
@@ -11,21 +11,22 @@ import {
   type OrderTerms,
   secondsToNextAttempt,
 } from '../model.ts';
+import { groundsOf } from '../presentation/grounds.ts';
 import { presentOrder } from '../presentation/order.ts';
 import { reviewSentences } from '../presentation/reviews.ts';
 import { orderWordings } from '../presentation/wording.ts';
+import { doubtsOf } from '../review/doubts.ts';
 import { type SigningColumns, signingColumns, signingOf } from '../signing/view.ts';
-import type { orderSchema } from './schema.ts';
+import { type CitingEvidence, citingEvidenceSql, readCitedMandates } from './cited-mandates.ts';
+import type { OrderView } from './schema.ts';
 import { partiesAsStored, type StoredParty, storedPartiesSql, toPresent } from './stored-parties.ts';
 import { type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
 
 /** Explains a party's decision in the reader's language. */
 export type Explain = (decision: Omit<DecisionToExplain, 'language'>) => Promise<Explained>;
 
-/** The full view of an order. It includes representatives' CPFs, but masks their contact details. */
-export type OrderView = z.output<typeof orderSchema>;
+export type { OrderView };
 export type PartyView = OrderView['parties'][number];
-type Doubt = PartyView['doubts'][number];
 
 /** The explainer and language used for a reader. */
 type Voice = { explain: Explain; language: Language };
@@ -41,6 +42,7 @@ type WholeRow = SummaryRow &
     partes: StoredParty[];
     eventos: OrderView['timeline'];
     evidencias: OrderView['evidence'];
+    citacoes: CitingEvidence[];
     notificacoes: OrderView['notifications'];
   };
 
@@ -59,6 +61,7 @@ export const readOrder = async (
        (SELECT count(*)::int FROM (SELECT FROM envelopes o WHERE o.motivo_espera IS NOT NULL
           AND o.parceiro_esperado = e.parceiro_esperado AND o.envelope_id <> e.envelope_id LIMIT ${maxOthers}) o) AS outras,
        coalesce(e.decisao_suspensa, ${storedPartiesSql}) AS partes, ${reviewRecordsSql} AS revisoes, ${signingColumns},
+       ${citingEvidenceSql} AS citacoes,
        to_json(ARRAY(SELECT json_build_object('type', v.tipo_evento, 'at', v.data_evento, 'by', v.autor, 'name', u.nome,
            'detail', v.detalhe)
          FROM eventos_envelope v LEFT JOIN usuarios_portal u ON u.usuario_id = v.autor
@@ -74,15 +77,16 @@ export const readOrder = async (
     [orderKey, areas],
   );
   const row = rows[0];
-  return row ? orderOf(row, voice) : null;
+  return row ? orderOf(db, row, voice) : null;
 };
 
-const orderOf = async (row: WholeRow, voice: Voice): Promise<OrderView> => {
+const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> => {
   const context = {
     ...voice,
     request: row.pedido,
     terms: row.parametros,
     reviews: row.revisoes,
+    mandatesOf: (party: StoredParty, power: string) => readCitedMandates(db, party, row.citacoes, power),
     reviewers: Object.fromEntries(row.eventos.flatMap(({ by, name }) => (name === null ? [] : [[by, name]]))),
   };
   const parties = await Promise.all(row.partes.map((party, index) => partyView(party, index, context)));
@@ -163,6 +167,8 @@ type PartyContext = Voice &
   Pick<OpenOrder, 'request' | 'terms'> & {
     reviews: readonly ReviewRecord[];
     reviewers: Record<string, string>;
+    /** Absent for a simulation, which keeps no evidence. */
+    mandatesOf?: (party: StoredParty, power: string) => Promise<MandateProvenance[]>;
   };
 
 const partyView = async (stored: StoredParty, index: number, context: PartyContext): Promise<PartyView> => {
@@ -173,6 +179,8 @@ const partyView = async (stored: StoredParty, index: number, context: PartyConte
   const explained = await context.explain(decision);
   const decided = JSON.parse(input) as QuorumInput;
   const names = { ...context.reviewers, ...decision.names };
+  const mandates = (await context.mandatesOf?.(stored, decided.act.power)) ?? [];
+  const grounds = groundsOf({ input: decided, output, people }, mandates, words);
   const { minimal, total } = party.verdict === 'quorum' ? output.coalitions : { minimal: [], total: 0 };
   return {
     ...party,
@@ -192,42 +200,13 @@ const partyView = async (stored: StoredParty, index: number, context: PartyConte
       ...explained.presentation,
       role: words.role[party.role === 'requester' ? party.role : context.terms.guarantee],
       reviews: reviewSentences({ party: index, input: decided, reviews: context.reviews, names }, words),
+      ...(grounds.length > 0 && { grounds }),
     },
     input: decided,
     decision: output,
-    doubts: doubtsOf(input, output),
+    doubts: doubtsOf(decided, output),
     explanation: explained.text,
   };
-};
-
-/**
- * Lists the doubts in the form that `checkResolutions` accepts: free-text reservations and rules with unknown
- * coverage.
- */
-const doubtsOf = (input: string, output: QuorumOutput): Doubt[] => {
-  if (output.verdict !== 'undetermined') return [];
-  const { people, rules, groups, act } = JSON.parse(input) as QuorumInput;
-  const reservations = output.people.flatMap(({ id, reasons }) =>
-    reasons.flatMap((reason): Doubt[] => {
-      if (reason.code !== 'other') return [];
-      const found = people.find((person) => person.id === id)?.reservations?.[reason.reservation];
-      const text = found?.kind === 'other' ? (found.text ?? null) : null;
-      return [{ kind: 'reservation', person: id, reservation: reason.reservation, text }];
-    }),
-  );
-  const unread = rules.filter(({ coverage, power }) => coverage === 'unknown' && power === act.power);
-  return [
-    ...reservations,
-    ...unread.map(
-      ({ id, version, effect = 'permit' }): Doubt => ({
-        kind: 'rule',
-        rule: id,
-        version,
-        effect,
-        groups: groups.map((group) => group.id),
-      }),
-    ),
-  ];
 };
 
 /** A decision that was not stored (`simulate`), as clients see it. */

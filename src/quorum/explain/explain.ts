@@ -1,3 +1,4 @@
+import { withSingleStops } from '../../shared/written/sentence.ts';
 import type { QuorumInput, QuorumOutput, Rule, VerdictReason } from '../contract.ts';
 import { decideUnhashed } from '../engine/engine.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
@@ -105,7 +106,7 @@ export const explainInParts = (
   const scene = namedScene(facts, options);
   const presentation = presentScene(scene);
   return {
-    text: textOf(facts, scene, presentation),
+    text: withSingleStops(textOf(facts, scene, presentation)),
     presentation,
     people: explainedPeople(scene, scene.rows),
     remedies: remediesOf(scene, scene.rows),

@@ -1,3 +1,4 @@
+import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Requirement } from '../contract.ts';
 import type { PresentationWording } from './presentation-pt-br.ts';
 
@@ -34,13 +35,16 @@ export const presentationEnglish: PresentationWording = {
   signWithOthers: (shared, total) => `${signs(shared)} jointly with others, in ${total} ways`,
   manyCombinations: (total) => `There are ${total} combinations that may sign`,
   atLeast: (total) => `at least ${total}`,
-  indispensable: (names) => `There is no quorum without ${either(names)}.`,
+  indispensable: (names) => withFullStop(`There is no quorum without ${either(names)}`),
   validUntil: (when) => `The decision is valid until ${when}.`,
 
   rule: {
     sentence: (alternatives, more) =>
-      `The rule requires ${alternatives.join('; or ')}${more > 0 ? `; or ${more} more ${more === 1 ? 'alternative' : 'alternatives'}` : ''}.`,
-    ofCompany: (company, alternatives) => `For ${company} it requires ${alternatives.join('; or ')}.`,
+      withFullStop(
+        `The rule requires ${alternatives.join('; or ')}${more > 0 ? `; or ${more} more ${more === 1 ? 'alternative' : 'alternatives'}` : ''}`,
+      ),
+    ofCompany: (company, alternatives) =>
+      withFullStop(`For ${company} it requires ${alternatives.join('; or ')}`),
     requirement,
     alone: 'alone',
     jointly: 'jointly',

@@ -1,3 +1,4 @@
+import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Requirement } from '../contract.ts';
 
 const conjunction = new Intl.ListFormat('pt-BR', { type: 'conjunction' });
@@ -49,9 +50,11 @@ export const presentationPtBr = {
 
   rule: {
     sentence: (alternatives: readonly string[], more: number) =>
-      `A regra pede ${alternatives.join('; ou ')}${more > 0 ? `; ou mais ${more} ${more === 1 ? 'alternativa' : 'alternativas'}` : ''}.`,
+      withFullStop(
+        `A regra pede ${alternatives.join('; ou ')}${more > 0 ? `; ou mais ${more} ${more === 1 ? 'alternativa' : 'alternativas'}` : ''}`,
+      ),
     ofCompany: (company: string, alternatives: readonly string[]) =>
-      `Por ${company}, pede ${alternatives.join('; ou ')}.`,
+      withFullStop(`Por ${company}, pede ${alternatives.join('; ou ')}`),
     requirement,
     alone: 'isoladamente',
     jointly: 'em conjunto',

@@ -7,6 +7,7 @@ import { Glyph } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { remedyText } from '../../words/decision.ts';
 import { partyName, rejectionWords } from '../../words/words.ts';
+import { Grounds } from './grounds.tsx';
 
 /** Maximum number of signer combinations shown as columns. The rest are listed below the table. */
 const maxOptions = 5;
@@ -57,7 +58,7 @@ export const PartySection = ({ order, party }: Props) => {
   const { people, remedies, reviews, rule, headline, verdict } = party.presentation;
   const isSaid = (text: string): boolean =>
     [order.presentation.headline, ...order.presentation.details].some((line) => line.includes(text));
-  const unsaid = [verdict !== 'quorum' && `${headline}.`, rule].filter(
+  const unsaid = [verdict !== 'quorum' && headline.replace(/\.?$/, '.'), rule].filter(
     (text) => text && !isSaid(text.slice(0, -1)),
   );
   if (people.length + reviews.length + unsaid.length === 0) return null;
@@ -92,6 +93,7 @@ export const PartySection = ({ order, party }: Props) => {
           />
         </Section>
       )}
+      <Grounds party={party} />
       {reviews.length > 0 && (
         <Section title="Revisão e aprovações">
           {reviews.map((text) => (

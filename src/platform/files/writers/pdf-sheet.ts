@@ -84,8 +84,16 @@ export const openSheet = (document: PDFKit.PDFDocument) => {
     document.y += gap;
   };
 
+  const box = (cell: Cell) => ({ width: cell.width * fullWidth - 8, lineGap: 0.8 });
+  /** Reduces a cell's font so that its longest word or number fits on a line, unless that would be illegible. */
+  const fitted = (cell: Cell): Cell => {
+    const words = visible(cell.text).split(' ');
+    const widest = words.reduce((max, word) => Math.max(max, use(cell).widthOfString(`${word} `)), 0);
+    const size = ((cell.size ?? 9.5) * (box(cell).width - 1)) / widest;
+    return widest > box(cell).width && size >= 6 ? { ...cell, size } : cell;
+  };
+
   const row = (table: Element, cells: readonly Cell[], padding: number): void => {
-    const box = (cell: Cell) => ({ width: cell.width * fullWidth - 8, lineGap: 0.8 });
     const height = Math.max(...cells.map((cell) => use(cell).heightOfString(visible(cell.text), box(cell))));
     makeRoom(height + 2 * padding);
     const top = document.y + padding;
@@ -114,7 +122,7 @@ export const openSheet = (document: PDFKit.PDFDocument) => {
     table: (rows: readonly (readonly Cell[])[], { ruled }: { ruled: boolean }): void => {
       within(root, 'Table', (table) => {
         for (const cells of rows) {
-          row(table, cells, ruled ? 2.5 : 1.5);
+          row(table, cells.map(fitted), ruled ? 2.5 : 1.5);
           if (ruled) line();
         }
       });

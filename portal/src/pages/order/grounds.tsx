@@ -1,0 +1,58 @@
+import type { OrderParty } from '../../../../src/client/openapi.ts';
+import { Section } from '../../parts/section.tsx';
+import { Table } from '../../parts/table.tsx';
+import { useDesk } from '../../session/session.tsx';
+import { partyName } from '../../words/words.ts';
+import { documentAddress } from '../companies/links.tsx';
+
+type Ground = NonNullable<OrderParty['presentation']['grounds']>[number];
+
+const Source = ({ company, citation }: { company: string; citation: Ground['citations'][number] }) => {
+  const mayRead = useDesk().may('mandates:read');
+  return (
+    <div>
+      {citation.source && <div>{citation.source}</div>}
+      {citation.text && <div className="soft">“{citation.text}”</div>}
+      {citation.documents.map(({ sha256, name }) => (
+        <div key={sha256}>
+          {mayRead && name ? (
+            <a href={documentAddress(company, sha256)} download>
+              {name}
+            </a>
+          ) : (
+            (name ?? 'O arquivo já não está guardado')
+          )}
+        </div>
+      ))}
+    </div>
+  );
+};
+
+/** The instruments, clauses and mandate versions on which the powers of a party's signers rest. */
+export const Grounds = ({ party }: { party: OrderParty }) => {
+  const { grounds = [] } = party.presentation;
+  if (grounds.length === 0) return null;
+  return (
+    <Section
+      title={party.role === 'guarantor' ? `Origem dos poderes: ${partyName(party)}` : 'Origem dos poderes'}
+    >
+      {grounds.map(({ company, text, citations }, index) => (
+        <div key={`${company} ${String(index)}`}>
+          <p className="soft">{text}</p>
+          {citations.length > 0 && (
+            <Table
+              className="ways-table stacked"
+              label={text}
+              items={citations}
+              keyOf={(citation) => String(citations.indexOf(citation))}
+              columns={[
+                { name: 'Poder', of: ({ subject }) => subject },
+                { name: 'Fundamento', of: (citation) => <Source company={company} citation={citation} /> },
+              ]}
+            />
+          )}
+        </div>
+      ))}
+    </Section>
+  );
+};

@@ -1,0 +1,129 @@
+import type { CompanyPowers } from '../../partners/partners.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { approvalsOf } from '../model/compile.ts';
+import { roleId } from '../model/fields.ts';
+import { chainOf } from '../model/instruments.ts';
+import type { CompiledPart, Mandate } from '../model/powers.ts';
+import { type Company, documentOf, type Instrument, type Representative } from '../model/schema.ts';
+import { officesOf } from '../model/terms.ts';
+
+/** What a representative, rule or approval rests on. `documents` are hashes. */
+export type Citation = {
+  instrument?: Pick<Instrument, 'kind' | 'title' | 'issued' | 'registry'>;
+  clause?: string | undefined;
+  text?: string | undefined;
+  documents: string[];
+};
+
+/** One record's part in a powers response. Entries that have nothing to cite are left out. */
+export type CitedMandate = {
+  cnpj: string;
+  name: string;
+  version: number;
+  /** For each of the record's groups, the groups of the roles that it is made of. */
+  groups: Record<string, string[]>;
+  /** `start` and `end` bound the time in office, in milliseconds; null is open. */
+  grants: (Citation & {
+    person: string;
+    role: string;
+    group: string;
+    start: number | null;
+    end: number | null;
+  })[];
+  /** `ids` are those of the compiled rules. */
+  rules: (Citation & { ids: string[] })[];
+  approvals: (Citation & { id: string })[];
+};
+
+/** A cited record, with who approved that version and the names of its files by hash. */
+export type MandateProvenance = CitedMandate & {
+  /** Null if retention has removed the version. */
+  stored: { at: string; approver: string | null } | null;
+  fileNames: Record<string, string>;
+};
+
+type Citing = Pick<Representative, 'instrument' | 'clause' | 'text' | 'document'>;
+
+const citationOf = (company: Company, { instrument: id, clause, text, document }: Citing): Citation[] => {
+  if ((id ?? clause ?? text ?? document) === undefined) return [];
+  const [found] = chainOf(company, id);
+  const files = [found?.document, document].flatMap((one) => one?.slice('sha256:'.length) ?? []);
+  const instrument = found && {
+    kind: found.kind,
+    title: found.title,
+    issued: found.issued,
+    registry: found.registry,
+  };
+  return [{ ...(instrument && { instrument }), clause, text, documents: [...new Set(files)] }];
+};
+
+const finite = (time: number): number | null => (Number.isFinite(time) ? time : null);
+
+const citedMandate = (
+  { content, version, prefix, compiled }: CompiledPart,
+  powers: CompanyPowers,
+): CitedMandate => {
+  const { cnpj, name, people = [], rules = [], approvals = [] } = content;
+  const indexOf = (origin: object): unknown => compiled.origins.get(origin)?.[1];
+  const listed = new Set(powers.representatives.map(({ document }) => document));
+  const asked = new Set([...powers.rules, ...(powers.approvals ?? [])].map(({ id }) => id));
+  const approvalIds = approvalsOf(content, { version, prefix }).map(({ id }) => id);
+  return {
+    cnpj,
+    name,
+    version,
+    groups: Object.fromEntries(compiled.groups.map(({ id }) => [id, compiled.rolesOf(id)])),
+    grants: people.flatMap((entry, index) =>
+      (listed.has(documentOf(entry)) ? citationOf(content, entry) : []).flatMap((citation) => {
+        const group = `${prefix}${roleId(entry.role)}`;
+        const members = compiled.groups.find(({ id }) => id === group)?.members ?? [];
+        const office = officesOf(members.filter(({ person }) => person === documentOf(entry))).find(
+          ({ member }) => indexOf(member) === index,
+        );
+        if (!office) return [];
+        const term = { start: finite(office.start), end: finite(office.end) };
+        return { ...citation, person: documentOf(entry), role: entry.role, group, ...term };
+      }),
+    ),
+    rules: rules.flatMap((rule, index) =>
+      citationOf(content, rule).flatMap((citation) => {
+        const ids = compiled.rules
+          .filter((one) => asked.has(one.id) && indexOf(one) === index)
+          .map(({ id }) => id);
+        return ids.length > 0 ? { ...citation, ids } : [];
+      }),
+    ),
+    approvals: approvals.flatMap((approval, index) => {
+      const id = approvalIds[index] ?? '';
+      return asked.has(id) ? citationOf(content, approval).map((citation) => ({ ...citation, id })) : [];
+    }),
+  };
+};
+
+/** Returns what a powers response rests on. It is kept with the response, so that later versions cannot change it. */
+export const citationsOf = ({ parts }: Mandate, powers: CompanyPowers): CitedMandate[] =>
+  parts.map((part) => citedMandate(part, powers));
+
+/** Adds to each cited record who approved its version, and the names of its files. */
+export const readProvenance = async (
+  db: Db,
+  cited: readonly CitedMandate[],
+): Promise<MandateProvenance[]> => {
+  if (cited.length === 0) return [];
+  const asked = cited.map(({ cnpj, version, grants, rules, approvals }, n) => ({
+    n,
+    cnpj,
+    version,
+    hashes: [...grants, ...rules, ...approvals].flatMap(({ documents }) => documents),
+  }));
+  const { rows } = await db.query<Pick<MandateProvenance, 'stored' | 'fileNames'>>(
+    `SELECT (SELECT json_build_object('at', vigente_desde, 'approver', coalesce(u.nome, aprovador))
+         FROM versoes_mandato v LEFT JOIN usuarios_portal u ON u.usuario_id = v.aprovador
+         WHERE (v.tipo, v.chave, v.versao) = ('companies', q.cnpj COLLATE "C", q.version)) AS stored,
+       (SELECT coalesce(json_object_agg(hash_sha256, nome), '{}') FROM documentos_mandato
+         WHERE parte = q.cnpj COLLATE "C" AND hash_sha256 = ANY (q.hashes)) AS "fileNames"
+     FROM json_to_recordset($1) AS q (n int, cnpj text, version int, hashes text[]) ORDER BY n`,
+    [JSON.stringify(asked)],
+  );
+  return cited.map((one, index) => ({ ...one, stored: null, fileNames: {}, ...rows[index] }));
+};

@@ -1,0 +1,35 @@
+import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
+import { ruleApplies } from '../../quorum/quorum.ts';
+import type { OrderView } from '../view/schema.ts';
+
+type Doubt = OrderView['parties'][number]['doubts'][number];
+
+/**
+ * Lists the doubts in the form that `checkResolutions` accepts: people's free-text reservations, and the unread rules
+ * that apply to the party's act.
+ */
+export const doubtsOf = (input: QuorumInput, output: QuorumOutput): Doubt[] => {
+  if (output.verdict !== 'undetermined') return [];
+  const { people, rules, groups } = input;
+  const reservations = output.people.flatMap(({ id, reasons }) =>
+    reasons.flatMap((reason): Doubt[] => {
+      if (reason.code !== 'other') return [];
+      const found = people.find((person) => person.id === id)?.reservations?.[reason.reservation];
+      const text = found?.kind === 'other' ? (found.text ?? null) : null;
+      return [{ kind: 'reservation', person: id, reservation: reason.reservation, text }];
+    }),
+  );
+  const unread = rules.filter((rule) => rule.coverage === 'unknown' && ruleApplies(rule, input));
+  return [
+    ...reservations,
+    ...unread.map(
+      ({ id, version, effect = 'permit' }): Doubt => ({
+        kind: 'rule',
+        rule: id,
+        version,
+        effect,
+        groups: groups.map((group) => group.id),
+      }),
+    ),
+  ];
+};

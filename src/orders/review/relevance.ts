@@ -1,0 +1,126 @@
+import type { Alternative, PersonStatus, QuorumInput, QuorumOutput, Rule } from '../../quorum/contract.ts';
+import { ruleApplies } from '../../quorum/quorum.ts';
+
+type Statuses = readonly PersonStatus[];
+
+const possible: Statuses = ['eligible', 'uncertain'];
+
+/** A company that only lacks signers is not ruled out: that depends on the answers about them. */
+const hasStatus = ({ people }: QuorumOutput, person: string, statuses: Statuses): boolean => {
+  const { status = 'uncertain', reasons = [] } = people.find(({ id }) => id === person) ?? {};
+  const lacksSigners = reasons.some(({ code }) => code.startsWith('company_'));
+  return statuses.includes(lacksSigners ? 'uncertain' : status);
+};
+
+const isUsable = (
+  { memberships = [] }: QuorumOutput,
+  group: string,
+  person: string,
+  statuses: Statuses,
+): boolean =>
+  statuses.includes(
+    memberships.find((one) => one.group === group && one.person === person)?.status ?? 'eligible',
+  );
+
+/** Returns a function that lists the people of a group whose own status and membership are among `statuses`. */
+export const usableMembers =
+  (input: QuorumInput, output: QuorumOutput, statuses: Statuses) =>
+  (group: string): string[] =>
+    [...new Set(input.groups.find(({ id }) => id === group)?.members.map(({ person }) => person))].filter(
+      (person) => hasStatus(output, person, statuses) && isUsable(output, group, person, statuses),
+    );
+
+/**
+ * The alternatives of a rule that people with these statuses may satisfy. It errs towards keeping one: it checks
+ * each requirement alone, and only for its number of heads.
+ */
+export const liveAlternatives = (
+  { alternatives = [] }: Rule,
+  input: QuorumInput,
+  output: QuorumOutput,
+  statuses: Statuses,
+): Alternative[] => {
+  const members = usableMembers(input, output, statuses);
+  const mayHold = (fact: string): boolean =>
+    (input.facts?.find(({ id }) => id === fact)?.holds ?? statuses.includes('uncertain')) === true;
+  return alternatives.filter(
+    ({ mandatory = [], mandatoryCounts, requires = [], needs = [] }) =>
+      needs.every(mayHold) &&
+      mandatory.every((person) => hasStatus(output, person, statuses)) &&
+      requires.every(({ group, min, by }) => {
+        const seated = mandatoryCounts ? mandatory.length : 0;
+        return (
+          typeof min !== 'number' ||
+          members(group).length + seated >= (by === 'weight' ? Math.min(1, min) : min)
+        );
+      }),
+  );
+};
+
+/** Tells whether an answer can change who may sign for a party. */
+export type Relevance = {
+  /** A reservation of a person or, with `group`, of that membership. */
+  reservation: (person: string, group?: string) => boolean;
+  term: (person: string, group: string) => boolean;
+  fact: (fact: string) => boolean;
+  rule: (rule: string) => boolean;
+};
+
+/** Finds the doubts of a decision that can change its result. When it cannot tell, a doubt is relevant. */
+export const relevanceOf = (input: QuorumInput, output: QuorumOutput): Relevance => {
+  const members = usableMembers(input, output, possible);
+  const applicable = input.rules.filter((rule) => ruleApplies(rule, input));
+  const people = new Set<string | undefined>([undefined]);
+  const seats = new Map<string, { group: string; person: string }>();
+  const counted = new Set<string>();
+  const facts = new Set<string>();
+  const rules = new Set<string>();
+  const seat = (group: string, person: string): void => {
+    people.add(person);
+    seats.set(`${group} ${person}`, { group, person });
+  };
+  // A reviewer may read anybody into a clause.
+  const anybody = (): Alternative[] => [
+    {
+      id: '',
+      mandatory: input.people.map(({ id }) => id).filter((id) => hasStatus(output, id, possible)),
+      requires: input.groups.map(({ id }) => ({ group: id, min: 'all' })),
+    },
+  ];
+  // The party itself comes first. Each company that can take a seat joins the set, and brings its own rules.
+  for (const party of people)
+    for (const rule of applicable.filter((one) => one.for === party)) {
+      rules.add(rule.id);
+      const isOpen = rule.coverage === 'unknown' && rule.effect !== 'forbid';
+      const alternatives = isOpen ? anybody() : liveAlternatives(rule, input, output, possible);
+      for (const fact of [...(rule.unless ?? []), ...alternatives.flatMap(({ needs = [] }) => needs)])
+        facts.add(fact);
+      for (const person of alternatives.flatMap(({ mandatory = [] }) => mandatory)) people.add(person);
+      for (const { group, min } of alternatives.flatMap(({ requires = [] }) => requires)) {
+        if (typeof min !== 'number') counted.add(group);
+        for (const person of members(group)) seat(group, person);
+      }
+    }
+  const delegators = (held: Iterable<{ group: string; person: string }>): Set<string> => {
+    const found = new Map([...held].map((one) => [`${one.group} ${one.person}`, one]));
+    for (const { group, person } of found.values())
+      for (const member of input.groups.find(({ id }) => id === group)?.members ?? [])
+        if (member.person === person && member.source)
+          found.set(`${member.source.group} ${member.source.person}`, member.source);
+    return new Set(found.keys());
+  };
+  const usable = delegators(seats.values());
+  // "All" and "majority" also count those who are blocked, so the end of their term changes the number.
+  const registered = delegators(
+    input.groups.flatMap(({ id, members }) =>
+      counted.has(id) ? members.map(({ person }) => ({ group: id, person })) : [],
+    ),
+  );
+  return {
+    reservation: (person, group) =>
+      group === undefined ? people.has(person) : usable.has(`${group} ${person}`),
+    term: (person, group) => usable.has(`${group} ${person}`) || registered.has(`${group} ${person}`),
+    fact: (fact) => facts.has(fact),
+    rule: (rule) => rules.has(rule),
+  };
+};

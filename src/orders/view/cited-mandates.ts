@@ -1,0 +1,27 @@
+import { decodeJwt } from 'jose';
+import { type CitedMandate, type MandateProvenance, readProvenance } from '../../mandates/mandates.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import type { Certificate } from '../../quorum/quorum.ts';
+import type { StoredParty } from './stored-parties.ts';
+
+export type CitingEvidence = { query: string; sha256: string; citations: CitedMandate[] | null };
+
+/** The powers responses of the order `e` that came from stored mandates, as a JSON array of `CitingEvidence`. */
+export const citingEvidenceSql = `to_json(ARRAY(
+  SELECT json_build_object('query', p.consulta, 'sha256', p.hash_sha256, 'citations', p.corpo::json->'citations')
+  FROM evidencias p WHERE p.envelope_id = e.envelope_id AND p.parceiro = 'powers'
+    AND starts_with(p.corpo, '{"source":"mandates","versions":')))`;
+
+/** Returns the records that decided a party: those of the response that its certificate names. */
+export const readCitedMandates = (
+  db: Db,
+  { document, certificate, verdict }: StoredParty,
+  evidence: readonly CitingEvidence[],
+  power: string,
+): Promise<MandateProvenance[]> => {
+  const own = evidence.filter(({ query }) => query === `${document} ${power}`);
+  const certified =
+    certificate && verdict === 'quorum' && own.length > 0 ? decodeJwt<Certificate>(certificate).evidence : [];
+  const used = own.find(({ sha256 }) => certified.some(({ hash }) => hash === `sha256:${sha256}`));
+  return readProvenance(db, used?.citations ?? []);
+};
