@@ -15,6 +15,7 @@ import { type DocumentDeps, documentRoutes } from './document/document.ts';
 import { orderStatuses, waitReasons } from './model.ts';
 import { cancelOrder, placeOrder } from './orders.ts';
 import { areaStandards, findAreas } from './request/areas.ts';
+import { readLargeBody } from './request/check-order.ts';
 import { areaKey, orderRequestSchema } from './request/request.ts';
 import { reviewSchema } from './review/review.ts';
 import { reviewOrder } from './review/review-order.ts';
@@ -83,22 +84,26 @@ export const orderRoutes =
       '/v1/orders',
       {
         validatorCompiler: checkedByRoute,
-        ...operation('orders:write', {
-          body: newOrder,
-          response: { 201: createdOrderSchema },
-          operationId: 'createOrder',
-          creates: true,
-          problems: ['partner-unavailable'],
-          summary: 'Create an order',
-          description:
-            'Returns the draft; the decision follows asynchronously. A retry with the same `Idempotency-Key` and body within 24 hours returns the first response.',
-        }),
+        ...operation(
+          'orders:write',
+          {
+            body: newOrder,
+            response: { 201: createdOrderSchema },
+            operationId: 'createOrder',
+            creates: true,
+            problems: ['partner-unavailable'],
+            summary: 'Create an order',
+            description:
+              'Returns the draft; the decision follows asynchronously. A retry with the same `Idempotency-Key` and body within 24 hours returns the first response.',
+          },
+          { parsesInThread: true },
+        ),
       },
       async (request, reply) => {
         const placed = await placeOrder(
           deps,
           callerOf(request),
-          request.body,
+          await readLargeBody(callerOf(request), request.body),
           idempotencyHeader(request.headers),
         );
         request.orderKey = placed.location.split('/').at(-1);
@@ -115,15 +120,24 @@ export const orderRoutes =
       '/v1/orders/simulate',
       {
         validatorCompiler: checkedByRoute,
-        ...operation('orders:write', {
-          body: newOrder,
-          response: { 200: simulationSchema },
-          operationId: 'simulateOrder',
-          problems: ['partner-unavailable', 'too-much-work'],
-          summary: 'Simulate an order without storing it',
-        }),
+        ...operation(
+          'orders:write',
+          {
+            body: newOrder,
+            response: { 200: simulationSchema },
+            operationId: 'simulateOrder',
+            problems: ['partner-unavailable', 'too-much-work'],
+            summary: 'Simulate an order without storing it',
+          },
+          { parsesInThread: true },
+        ),
       },
-      async (request, reply) => simulateOrder(deps, readerOf(deps, request, reply), request.body),
+      async (request, reply) =>
+        simulateOrder(
+          deps,
+          readerOf(deps, request, reply),
+          await readLargeBody(callerOf(request), request.body),
+        ),
     );
     app.get(
       '/v1/orders/:orderKey',

@@ -64,6 +64,19 @@ describe('a repeated Idempotency-Key', () => {
     expect(again.text).toBe(first.text);
   });
 
+  it('reads a large body, which a thread parses, as strictly and with the same hash as a small one', async () => {
+    const [key, text] = [randomUUID(), JSON.stringify(request)];
+    const postPadded = (body: string) =>
+      desk.call('POST', '/v1/orders', { body: body.padEnd(100_000), headers: { 'idempotency-key': key } });
+    const first = await post(key);
+    expect((await postPadded(text)).text).toBe(first.text);
+    expect(await postPadded(text.slice(0, -1))).toMatchObject({ body: { type: '/problems/malformed-body' } });
+    expect(await postPadded(`{"areaId":"CRD02",${text.slice(1)}`)).toMatchObject({
+      status: 422,
+      body: { violations: [{ pointer: '/areaId', message: expect.stringContaining('again') }] },
+    });
+  });
+
   it('rejects the same key with a different body', async () => {
     const key = randomUUID();
     await post(key);

@@ -10,13 +10,13 @@ import {
 } from '../../partners/partners.ts';
 import { openFairThreads } from '../../platform/fair-threads.ts';
 import { callerKey, mayUseArea } from '../../platform/http/auth.ts';
-import { bytesOfLargeBody } from '../../platform/http/hooks/json-body.ts';
+import { BodyFromThread } from '../../platform/http/hooks/json-body.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import type { Caller } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import { upsertDimensions } from '../dimensions.ts';
 import type { OrderTerms } from '../model.ts';
-import { type ReadOrder, readOrder } from './read-order.ts';
+import { type ReadOrder, readOrder, type ThreadResult } from './read-order.ts';
 import type { OrderRequest } from './request.ts';
 import { checkStandards } from './standards.ts';
 
@@ -45,7 +45,20 @@ export const readStandards = async (
   return { parameters, domains };
 };
 
-const readInThread = openFairThreads<Uint8Array, ReadOrder>(new URL('./read-order.ts', import.meta.url));
+const readInThread = openFairThreads<Uint8Array, ThreadResult>(new URL('./read-order.ts', import.meta.url));
+
+/**
+ * Parses and validates in a thread the large body of a route with `parsesInThread`, for `checkOrder`. Any other body is
+ * returned as it is.
+ * @throws Problem as `readJsonBody`
+ */
+export const readLargeBody = async ({ principal }: Caller, body: unknown): Promise<unknown> => {
+  if (!Buffer.isBuffer(body)) return body;
+  const result = await readInThread(callerKey(principal), body);
+  if ('read' in result) return new BodyFromThread(result.json, result.read);
+  const { type, message, violations } = result.refusal;
+  throw new Problem(type, message, { violations });
+};
 
 export type AcceptedOrder = { request: OrderRequest; terms: OrderTerms; limitSeconds: number };
 
@@ -57,10 +70,8 @@ export const checkOrder = async (
   caller: Caller,
   body: unknown,
 ): Promise<AcceptedOrder> => {
-  const bytes = bytesOfLargeBody(body);
-  const { request, violations, declared, wrongInside, omitted } = await (bytes
-    ? readInThread(callerKey(caller.principal), bytes)
-    : readOrder(body));
+  const { request, violations, declared, wrongInside, omitted }: ReadOrder =
+    body instanceof BodyFromThread ? body.result : await readOrder(body);
   if (request.areaId === undefined) throw refused(violations, omitted);
   const { parameters, domains } = await readStandards({ db, partners }, caller, request.areaId);
   // Do not also report an invalid field as missing.

@@ -1,4 +1,5 @@
-import { type FieldViolation, maxViolations } from '../../platform/http/problem.ts';
+import { readJsonBody } from '../../platform/http/hooks/json-body.ts';
+import { type FieldViolation, maxViolations, Problem } from '../../platform/http/problem.ts';
 import { checkDeclaredSigning } from './declared-signing.ts';
 import { type PartialRequest, parseOrderRequest } from './request.ts';
 
@@ -27,6 +28,18 @@ export const readOrder = async (body: unknown): Promise<ReadOrder> => {
   };
 };
 
-/** Worker thread entry for `readOrder`. Takes the bytes of a body that has already been parsed as JSON once. */
-export default (bytes: Uint8Array): Promise<ReadOrder> =>
-  readOrder(JSON.parse(new TextDecoder().decode(bytes)));
+/** An error loses its class on the way out of a thread, so a refusal is returned as data. */
+export type ThreadResult =
+  | { json: string; read: ReadOrder }
+  | { refusal: Pick<Problem, 'type' | 'message' | 'violations'> };
+
+/** Worker thread entry: parses a body, and runs `readOrder` on it. */
+export default async (bytes: Uint8Array): Promise<ThreadResult> => {
+  try {
+    const body = readJsonBody(bytes);
+    return { json: JSON.stringify(body), read: await readOrder(body) };
+  } catch (error) {
+    if (!(error instanceof Problem)) throw error;
+    return { refusal: { type: error.type, message: error.message, violations: error.violations } };
+  }
+};

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { type Db, prepared } from '../postgres/pool.ts';
 import { callerKey, type Principal } from './auth.ts';
+import { BodyFromThread } from './hooks/json-body.ts';
 import { Problem } from './problem.ts';
 
 /** An idempotency key with its owner and the hash of the request body. */
@@ -43,7 +44,10 @@ export const keyOfBody = (
     : {
         owner: callerKey(principal),
         key,
-        bodyHash: hash('sha256', JSON.stringify([use, body ?? null])),
+        bodyHash: hash(
+          'sha256',
+          `["${use}",${body instanceof BodyFromThread ? body.json : JSON.stringify(body ?? null)}]`,
+        ),
       };
 
 /**

@@ -9,7 +9,7 @@ export const operationsOf =
   <const Schema extends object>(
     access: Access,
     schema: Schema,
-    options: { serialPerClient?: boolean } = {},
+    options: { serialPerClient?: boolean; parsesInThread?: boolean } = {},
   ) => ({
     config: { access, ...options },
     schema: { tags: [tag], ...schema },

@@ -15,7 +15,7 @@ import type { Principal, Scope } from './auth.ts';
 import { checkBySchema, refuseConnection } from './errors.ts';
 import { type GuardDeps, guardRoutes } from './hooks/guard.ts';
 import { type HealthDeps, serveHealth } from './hooks/health.ts';
-import { readJsonBody } from './hooks/json-body.ts';
+import { readJsonBody, threadBodyBytes } from './hooks/json-body.ts';
 import { explainProblems, handleErrors, sendProblem } from './hooks/problem-responses.ts';
 import { observeRequests, traceRequests } from './hooks/telemetry.ts';
 import { describeApi } from './openapi.ts';
@@ -33,6 +33,8 @@ declare module 'fastify' {
     access?: Access;
     /** Handle each client's requests to this route one at a time, because the response is large. */
     serialPerClient?: boolean;
+    /** A large JSON body reaches the handler as a Buffer, for it to parse in a thread. */
+    parsesInThread?: boolean;
   }
   interface FastifyRequest {
     /** Set before the handler of every route that needs a scope. */
@@ -128,7 +130,8 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
     const isUnread = Buffer.isBuffer(body) && unread.has(body);
     if (routeOptions.config.serialPerClient || (isUnread && body.length > ordinaryBody))
       await waitInClientQueue(request, reply);
-    if (isUnread) request.body = await yieldAfter(() => readJsonBody(body));
+    if (!isUnread || (routeOptions.config.parsesInThread && body.length > threadBodyBytes)) return;
+    request.body = await yieldAfter(() => readJsonBody(body));
   });
   // Responses are not validated: our own typed code builds them, so the check would not be worth its cost.
   app.setSerializerCompiler(() => (data) => JSON.stringify(data));

@@ -5,13 +5,20 @@ import { maxViolations, Problem } from '../problem.ts';
 /** Deeper than any legitimate body, and far below the depth at which a traversal would overflow the stack. */
 export const maxBodyDepth = 64;
 
-/** Up to this size, validating a body takes about 10 ms. */
-const threadBodyBytes = 65_536;
-const largeBodies = new WeakMap<object, Uint8Array>();
+/** Up to this size, parsing and validating a body takes about 10 ms. */
+export const threadBodyBytes = 65_536;
 
-/** The bytes from which `readJsonBody` read a value, if it is large enough to be validated in a thread. */
-export const bytesOfLargeBody = (body: unknown): Uint8Array | undefined =>
-  typeof body === 'object' && body !== null ? largeBodies.get(body) : undefined;
+/** What a route keeps of a body that it has parsed in a thread. The value itself stays there. */
+export class BodyFromThread<Result> {
+  /** The body as `JSON.stringify` writes it. */
+  readonly json: string;
+  readonly result: Result;
+
+  constructor(json: string, result: Result) {
+    this.json = json;
+    this.result = result;
+  }
+}
 
 /**
  * Parses a request body strictly. It rejects duplicate members, numbers that lose precision
@@ -40,7 +47,5 @@ export const readJsonBody = (body: Uint8Array): unknown => {
     throw new Problem('validation-failed', 'The JSON body is ambiguous; see violations.', {
       violations,
     });
-  if (body.length > threadBodyBytes && typeof value === 'object' && value !== null)
-    largeBodies.set(value, body);
   return value;
 };
