@@ -1,6 +1,7 @@
 import type { Erased } from './erasure/erase.ts';
 
 export { type CurrentOrderRow, type CurrentOrdersReader, openCurrentOrders } from './current-orders.ts';
+export { readMapping } from './dynamodb/mapping.ts';
 export { copyPurger } from './erasure/copies.ts';
 export { hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
 export { areasOnLegalHold } from './journal/area-rules.ts';

@@ -58,9 +58,9 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
       proc.stderr.write(program.helpInformation());
       return 2;
     }
-    program.hook('preAction', (_, command) => {
+    program.hook('preAction', async (_, command) => {
       for (const warning of misspeltSettings(proc.env)) proc.stderr.write(`lastro: warning: ${warning}\n`);
-      context.begin(commandPath(command));
+      await context.begin(commandPath(command));
     });
     program.hook('postAction', async (_, command) => {
       if (journalling.test(commandPath(command))) await publishChanges(context);

@@ -27,11 +27,15 @@ const connections = 96;
 
 const openBucket = async (work: ReadWork, { url, s3 }: Source & { kind: 's3' }): Promise<Reading> => {
   // Imported lazily, because these modules would double the thread's startup time.
-  const [{ openS3Bulk }, { s3Location }, { objectFiles }] = await Promise.all([
-    import('../../platform/store/s3-bulk.ts'),
-    import('../../platform/store/s3-location.ts'),
-    import('./objects.ts'),
-  ]);
+  const [{ openS3Bulk }, { s3Location }, { objectFiles }, { trustConfiguredAuthorities }] = await Promise.all(
+    [
+      import('../../platform/store/s3-bulk.ts'),
+      import('../../platform/store/s3-location.ts'),
+      import('./objects.ts'),
+      import('../../platform/connections/authorities.ts'),
+    ],
+  );
+  trustConfiguredAuthorities();
   let current = s3.credentials;
   const bulk = openS3Bulk({
     location: s3Location(url, s3),

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { z } from 'zod';
 import { settings, topics } from '../../platform/config.ts';
 import type { Setting, Topic } from '../../platform/setting-schemas.ts';
@@ -67,7 +68,13 @@ const withoutPassword = (text: string): string => text.replace(/(:\/\/[^:@/]*):[
 export type EffectiveSetting = {
   name: string;
   value: string | null;
-  source: 'environment' | 'default' | 'unset';
+  source: 'environment' | 'folder' | 'default' | 'unset';
+};
+
+const sourceOf = (name: string, env: NodeJS.ProcessEnv): EffectiveSetting['source'] => {
+  const { [name]: value, LASTRO_CONFIG_ROOT: root } = env;
+  if (!value) return 'default';
+  return root && dirname(value) === root ? 'folder' : 'environment';
 };
 
 /**
@@ -84,6 +91,6 @@ export const effectiveSettings = (
     return {
       name,
       value: secret ? '(hidden)' : withoutPassword(String(value)),
-      source: env[name] ? 'environment' : 'default',
+      source: sourceOf(name, env),
     };
   });

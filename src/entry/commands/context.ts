@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { CliContext } from '../../platform/cli/context.ts';
 import { parseConfig } from '../../platform/config.ts';
+import { trustConfiguredAuthorities } from '../../platform/connections/authorities.ts';
 import { mayCreateDatabase, requireBackupStore } from '../installation/existing.ts';
 
 const port = (env: NodeJS.ProcessEnv): string => env['LASTRO_SANDBOX_PORT'] || '8081';
@@ -18,12 +19,26 @@ const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   };
 };
 
+/** Whether a command uses the configuration folder. The others must work while the folder is broken. */
+const usesConfigFolder = (command: string, source: string): boolean =>
+  !/^(down|completion|config docs|secrets new)$/.test(command) &&
+  // A new definition must not be written into the temporary copy of a folder in S3.
+  !(command.endsWith(' new') && source.startsWith('s3://'));
+
+/** Adds the settings of the configuration folder to each of the environments, for this process and its children. */
+const applyConfigFolder = async (env: NodeJS.ProcessEnv, inherited: NodeJS.ProcessEnv): Promise<void> => {
+  const { configFolderSettings } = await import('../installation/config-folder.ts');
+  const settings = await configFolderSettings(env);
+  for (const each of [env, inherited]) Object.assign(each, settings);
+  trustConfiguredAuthorities(settings);
+};
+
 export type OpenCliContext = CliContext & {
   /**
-   * Records the command that is about to run, such as `mandates apply`.
-   * @throws ExpectedError if the command needs a backup store and there is none
+   * Records the command that is about to run, such as `mandates apply`, and reads the configuration folder.
+   * @throws ExpectedError if that folder cannot be used, or the command needs a backup store and there is none
    */
-  readonly begin: (command: string) => void;
+  readonly begin: (command: string) => Promise<void>;
   /** Removes the signal handlers and closes the database, if the command opened it. */
   readonly close: () => Promise<void>;
   /** The pool, if the command has opened the database. */
@@ -58,8 +73,10 @@ export const openCliContext = (proc: NodeJS.Process): OpenCliContext => {
   let opened: Promise<{ pool: Pool; close: () => Promise<void> }> | undefined;
   let command = '';
   return {
-    begin: (name) => {
+    begin: async (name) => {
       command = name;
+      const source = env['LASTRO_CONFIG'];
+      if (source && usesConfigFolder(name, source)) await applyConfigFolder(env, proc.env);
       requireBackupStore(command, () => parseConfig(env));
     },
     env,

@@ -15,6 +15,7 @@ import { requireSetting, usesSandbox } from '../../platform/real-systems.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
 import { checkTableReaders } from '../diagnose-lake.ts';
+import { configFileChecks } from '../doctor/config-files.ts';
 import { connectionChecks } from '../doctor/connection-checks.ts';
 import { checkDocumentCertificate } from '../doctor/document-certificate.ts';
 import { type Checks, type Finding, fail, ok, warn } from '../doctor/finding.ts';
@@ -28,7 +29,7 @@ import { checkSchemaVersion } from '../schema-check.ts';
 const run = promisify(execFile);
 
 /** The groups of checks, in display order. */
-export const groups = ['installed', 'data', 'reachable'] as const;
+export const groups = ['configuration', 'installed', 'data', 'reachable'] as const;
 type Group = (typeof groups)[number];
 
 export type Diagnosis = Finding & { group: Group; name: string };
@@ -39,8 +40,28 @@ const megabyte = 1024 * 1024;
 /** Returns an error's message, or else its code: a connection refused at several addresses has no message. */
 const reasonOf = (error: unknown): string => messageOf(error) || codeOf(error);
 
+const runCheck = async (
+  group: Group,
+  name: string,
+  check: () => Finding | Promise<Finding>,
+): Promise<Diagnosis> => {
+  try {
+    return { group, name, ...(await check()) };
+  } catch (error) {
+    return { group, name, ...fail(reasonOf(error), 'See docs/production.md.') };
+  }
+};
+
+/** Checks only the files of the configuration folder, without the database or any other system. */
+export const diagnoseConfigFolder = async (config: Config, env: NodeJS.ProcessEnv): Promise<Diagnosis[]> =>
+  Promise.all(
+    Object.entries(await configFileChecks(config, env)).map(([name, check]) =>
+      runCheck('configuration', name, check),
+    ),
+  );
+
 /**
- * Checks everything that Lastro depends on. The only write is a probe object in the object store. A check
+ * Checks the machine and the systems that Lastro depends on. The only write is a probe object in the object store. A check
  * that throws is reported as `fail` with the error's message, and the others still run.
  */
 export const diagnose = async (config: Config): Promise<Diagnosis[]> => {
@@ -50,27 +71,16 @@ export const diagnose = async (config: Config): Promise<Diagnosis[]> => {
   // Finish the schema check first: it may start and stop the embedded server, which would disturb the other
   // checks.
   if (config.DATABASE_URL === undefined) await schema.catch(() => {});
-  const runCheck = async (
-    group: Group,
-    name: string,
-    check: () => Finding | Promise<Finding>,
-  ): Promise<Diagnosis> => {
-    try {
-      return { group, name, ...(await check()) };
-    } catch (error) {
-      return { group, name, ...fail(reasonOf(error), 'See docs/runbooks/start-and-stop.md.') };
-    }
-  };
   const found = await Promise.all(
     groups.flatMap((group) =>
-      Object.entries(checks[group]).map(([name, check]) => runCheck(group, name, check)),
+      Object.entries(checks[group] ?? {}).map(([name, check]) => runCheck(group, name, check)),
     ),
   );
   // Run the recovery check last, because it briefly starts a stopped embedded database.
   return [...found, await runCheck('data', 'recovery', () => checkRecovery(config))];
 };
 
-const checksFor = (config: Config): Record<Group, Record<string, () => Finding | Promise<Finding>>> => {
+const checksFor = (config: Config): Partial<Record<Group, Checks>> & { data: Checks } => {
   const sandbox = async (): Promise<string> =>
     (await readUpRecord(config.LASTRO_HOME))?.sandbox ?? `http://127.0.0.1:${config.LASTRO_SANDBOX_PORT}`;
   return {

@@ -1,9 +1,11 @@
 import { type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
-import { type Diagnosis, diagnose, groups } from './diagnose.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { type Diagnosis, diagnose, diagnoseConfigFolder, groups } from './diagnose.ts';
 
 /** Formats the findings for a terminal, by group, with advice under each warning and failure. */
 const report = (diagnoses: Diagnosis[]): string =>
   groups
+    .filter((group) => diagnoses.some((diagnosis) => diagnosis.group === group))
     .map((group) => {
       const lines = diagnoses
         .filter((diagnosis) => diagnosis.group === group)
@@ -19,19 +21,26 @@ export const register: RegisterCommands = (program, context) => {
   program
     .command('doctor')
     .description('check the installation and its connections, and suggest fixes')
+    .option('--config-only', 'check only the configuration folder (LASTRO_CONFIG), as before a deployment')
     .option('--json', 'print a JSON array of { group, name, status, found, advice? }')
     .addHelpText(
       'after',
       `
-Exits with 1 if a check fails; warnings do not change the exit code. A stopped embedded database is started briefly to
-compare it with the object store.
+Exits with 1 if a check fails; warnings do not change the exit code. Like every command, it exits with 2 if a setting is
+invalid or the configuration folder cannot be used. A stopped embedded database is started briefly to compare it with
+the object store.
 
 Examples:
   lastro doctor
+  LASTRO_CONFIG=./config lastro doctor --config-only
   lastro doctor --json | jq '.[] | select(.status != "ok")'`,
     )
-    .action(async ({ json }: { json?: boolean }) => {
-      const diagnoses = await diagnose(context.config());
+    .action(async ({ json, configOnly }: { json?: boolean; configOnly?: boolean }) => {
+      const config = context.config();
+      if (configOnly && !config.LASTRO_CONFIG)
+        throw new ExpectedError('--config-only needs LASTRO_CONFIG, the path or S3 URL of the folder');
+      const diagnoses = await diagnoseConfigFolder(config, context.env);
+      if (!configOnly) diagnoses.push(...(await diagnose(config)));
       await writeOutput(context, json, diagnoses, report(diagnoses));
       if (diagnoses.some(({ status }) => status === 'fail')) process.exitCode = 1;
     });

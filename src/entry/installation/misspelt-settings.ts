@@ -3,7 +3,7 @@ import { settings } from '../../platform/config.ts';
 const prefix = 'LASTRO_';
 
 /** The number of insertions, deletions, substitutions and swaps of neighbours that turn one text into the other. */
-const editDistance = (one: string, other: string): number => {
+export const editDistance = (one: string, other: string): number => {
   const rows = [Array.from({ length: other.length + 1 }, (_, column) => column)];
   const at = (row: number, column: number): number => rows[row]?.[column] ?? Number.POSITIVE_INFINITY;
   for (let row = 1; row <= one.length; row++) {

@@ -9,6 +9,14 @@ export const processTopic = {
         'Folder for the embedded database, the object store and the keys. If not set, the nearest `.lastro` in the working directory or above it is used.',
       schema: z.string().default('./.lastro'),
     },
+    LASTRO_CONFIG: {
+      about:
+        "Configuration folder with the bank's own files under conventional names: a path, or `s3://bucket/prefix`. A setting that names a file takes precedence. See `docs/production.md`.",
+      schema: z
+        .string()
+        .regex(/^(s3:\/\/[^/]|(?!\w+:\/\/))/, 'expected a path, or a URL such as s3://bucket/prefix')
+        .optional(),
+    },
     LASTRO_HOST: { about: 'Address that the API listens on.', schema: z.string().default('127.0.0.1') },
     LASTRO_PORT: { about: 'Port of the API.', schema: port.default(8080) },
     LASTRO_WORKER_PORT: {

@@ -1,0 +1,116 @@
+import { readFile } from 'node:fs/promises';
+import { relative } from 'node:path';
+import { configuredRoutes, configuredRules } from '../../alerts/alerts.ts';
+import { readMapping } from '../../archive/archive.ts';
+import { configuredPolicies } from '../../lake/lake.ts';
+import { loadModels } from '../../models/models.ts';
+import { loadAdapters } from '../../partners/partners.ts';
+import { loadPipelines } from '../../pipelines/pipelines.ts';
+import { type BrokenFile, formatBrokenFile } from '../../platform/cli/declared-files.ts';
+import type { Config } from '../../platform/config.ts';
+import { readAuthorities } from '../../platform/connections/authorities.ts';
+import { connectionsOf } from '../../platform/connections/connections.ts';
+import { readTextFile } from '../../platform/files/text-file.ts';
+import { readIdentity } from '../../platform/identity/identity-file.ts';
+import { requireSetting } from '../../platform/real-systems.ts';
+import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
+import { readTrustStore } from '../../platform/signed-pdf/pki/trust-store.ts';
+import { type FolderSetting, readLayout } from '../installation/config-layout.ts';
+import { checkDocumentCertificate } from './document-certificate.ts';
+import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
+
+type FileCheck = (path: string, config: Config, env: NodeJS.ProcessEnv) => Promise<Finding>;
+
+/** A check that passes if the file's own reader does not throw. */
+const loads =
+  (read: (...args: Parameters<FileCheck>) => unknown): FileCheck =>
+  async (...args) => {
+    await read(...args);
+    return ok('valid');
+  };
+
+const definitions = (names: readonly string[], broken: readonly BrokenFile[]): Finding => {
+  if (broken.length > 0) return fail(broken.map(formatBrokenFile).join('; '), 'Correct or remove the file.');
+  return names.length > 0
+    ? ok(names.join(', '))
+    : warn(
+        'defines nothing',
+        'Lastro loads the .ts and .js files in this folder, but not in its subfolders.',
+      );
+};
+
+const checkAuthorities: FileCheck = async (path) => {
+  const authorities = readAuthorities(path);
+  const expired = authorities.filter(({ validToDate }) => validToDate.getTime() < Date.now());
+  return expired.length === 0
+    ? ok(`${authorities.length} certificates`)
+    : warn(
+        `expired: ${expired.map(({ subject }) => subject.replaceAll('\n', ' ')).join('; ')}`,
+        'Replace them.',
+      );
+};
+
+const checkHolidays: FileCheck = async (path) => {
+  const [header = ''] = (await readTextFile(path)).split(/\r?\n/, 1);
+  const missing = ['uf', 'dia', 'nome'].filter((column) => !header.split(/\W+/).includes(column));
+  return missing.length === 0
+    ? ok('has the columns; the pipeline feriados_uf checks the rows')
+    : fail(`the header lacks ${missing.join(', ')}`, 'Expected uf,dia,nome,desde,ate.');
+};
+
+const checkSignatureTrust: FileCheck = async (path) => {
+  const { certificates } = await readTrustStore(path);
+  return certificates.length > 0
+    ? ok(`${certificates.length} certificates`)
+    : fail('no certificate', 'Add the roots.');
+};
+
+const checkLogo: FileCheck = async (path) =>
+  /^(89504e47|ffd8ff)/.test((await readFile(path)).toString('hex', 0, 4))
+    ? ok('valid')
+    : fail('neither PNG nor JPEG', 'Convert the image; renaming it is not enough.');
+
+const fileChecks: Record<FolderSetting, FileCheck> = {
+  LASTRO_CONNECTIONS: loads((_, config) => connectionsOf(config)),
+  OIDC_IDENTITY_FILE: loads((_, config) => readIdentity(config, requireSetting(config, 'OIDC_ISSUER'))),
+  LASTRO_PARTNERS: async (path) => definitions(Object.keys(await loadAdapters(path)), []),
+  LASTRO_PIPELINES: async (path) => {
+    const { listed, broken } = await loadPipelines(path);
+    const names = listed.flatMap(({ own, pipeline }) => (own ? pipeline.name : []));
+    return definitions(names, broken);
+  },
+  LASTRO_MODELS: async (path) => {
+    const { listed, broken } = await loadModels(path);
+    const names = listed.map(({ model }) => model.name);
+    return definitions(names, broken);
+  },
+  ALERT_ROUTES: loads((_, config, env) => configuredRoutes(config, env)),
+  ALERT_RULES: loads((_, config) => configuredRules(config)),
+  LAKE_POLICIES: loads((_, config) => configuredPolicies(config)),
+  LASTRO_ORDERS_MAPPING: loads((path) => readMapping(path)),
+  LASTRO_STATE_HOLIDAYS: checkHolidays,
+  BANK_LOGO: checkLogo,
+  DOCUMENT_CERTIFICATE: (_, config) => checkDocumentCertificate(config),
+  SIGNATURE_TRUST: checkSignatureTrust,
+  CERTIFICATE_KEYS: loads((path) => loadSigningKeys({ path })),
+  NODE_EXTRA_CA_CERTS: checkAuthorities,
+};
+
+/** One check for each file of the configuration folder. None of them opens a connection. */
+export const configFileChecks = async (config: Config, env: NodeJS.ProcessEnv): Promise<Checks> => {
+  const { LASTRO_CONFIG: source } = config;
+  const { LASTRO_CONFIG_ROOT: root } = env;
+  if (!source || !root) return {};
+  const files = Object.entries(await readLayout(root, source)) as [FolderSetting, string][];
+  const checks = files.map(([setting, path]) => [
+    relative(root, path),
+    () =>
+      env[setting] === path
+        ? fileChecks[setting](path, config, env)
+        : warn(
+            `not used and not checked, because ${setting} is set`,
+            `Unset ${setting}, or remove the file.`,
+          ),
+  ]);
+  return { folder: () => ok(source), ...Object.fromEntries(checks) };
+};
