@@ -14,6 +14,12 @@ const trades = words(
 
 const pick = (list: readonly string[], n: number): string => list[n % list.length] ?? '';
 
+/** Terms end on a day within two years, a company's directors together, so an eighth lapse within 90 days. */
+const lastDayOf = (company: number, person: number): string => {
+  const days = 2 + ((person % 5 < 3 ? company : person * 37) % 730);
+  return new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+};
+
 /** Returns company `n`, with five people. Names repeat, so a common search word matches tens of thousands. */
 export const companyOf = (n: number) => ({
   cnpj: cnpjNumber(n),
@@ -26,7 +32,7 @@ export const companyOf = (n: number) => ({
       name,
       email: `p${id}@empresa.example`,
       role,
-      until: `${2090 + (id % 9)}-12-31`,
+      until: lastDayOf(n, id),
     };
   }),
   rules: [

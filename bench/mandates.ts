@@ -6,13 +6,16 @@ import { parseArgs } from 'node:util';
 import { Pool as HttpPool } from 'undici';
 import { openDirectory } from '../sandbox/directory.ts';
 import { mintToken } from '../sandbox/token.ts';
+import { addDays } from '../src/mandates/model/instruments.ts';
+import { analyseCompanies } from '../src/mandates/worklist/analyse-companies.ts';
+import { dayInBrazil } from '../src/shared/brazil-time.ts';
 import { cnpjNumber, cpfNumber } from '../test/services/document-numbers.ts';
 import { type Desk, openDesk } from './desk.ts';
 import { machine, quantile } from './machine.ts';
 import { writeMandates } from './mandates-data.ts';
 import { cpuSecondsOf, measure, postmasterPid } from './processes.ts';
 
-// Stored mandates at scale: import, search, and orders compared with the desk of bench:orders.
+// Stored mandates at scale: import, search, the work list, and orders compared with the desk of bench:orders.
 
 const { values } = parseArgs({
   options: {
@@ -113,6 +116,11 @@ const pages: Record<string, (index: number) => Asked> = {
   'search for a rare word': (index) => search(scattered(index + 1).toString(36)),
   'search for a CPF': (index) => search(cpfNumber(scattered(index) * 5)),
   'search for a CNPJ': (index) => search(cnpjNumber(scattered(index))),
+  'work list: lapses in 90 days': () => ['/v1/mandates/worklist?days=90'],
+  'work list: a later page': (index) => [
+    `/v1/mandates/worklist?days=90&cursor=${addDays(dayInBrazil(new Date()), index % 90)}..term.`,
+  ],
+  'work list: quorum losses in 90 days': () => ['/v1/mandates/worklist?days=90&list=quorum'],
   'company page': (index) => [`/v1/mandates/companies/${cnpjNumber(scattered(index))}`],
 };
 
@@ -153,6 +161,17 @@ const stored = await open('mandates', (index) => cnpjNumber(scattered(index)), {
 if ((await countOf(stored, "mandatos WHERE tipo = 'companies'")) < companies) {
   for (const count of [companies / 10, companies])
     report(`import of ${count} companies`, await measureImport(stored, join(home, 'mandates'), count));
+  const began = performance.now();
+  const onFailure = (_: string, error: unknown): never => {
+    throw error;
+  };
+  // The worker does the same each minute; this saves waiting for it.
+  while ((await countOf(stored, "mandate_analyses WHERE due = '-infinity'")) > 0)
+    await analyseCompanies({ db: stored.db, clock: () => new Date(), onFailure });
+  report('first analysis for the work list', {
+    seconds: round((performance.now() - began) / 1_000),
+    items: await countOf(stored, 'mandate_work_items'),
+  });
   await stored.db.query('VACUUM (FREEZE, ANALYZE)');
   await stored.db.query('CHECKPOINT');
 }

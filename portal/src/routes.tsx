@@ -74,6 +74,7 @@ const report = lazyRouteComponent(() => import('./pages/reports/report.tsx'), 'R
 const companies = lazyRouteComponent(() => import('./pages/companies/companies.tsx'), 'CompaniesPage');
 const company = lazyRouteComponent(() => import('./pages/companies/company.tsx'), 'CompanyPage');
 const editCompany = lazyRouteComponent(() => import('./pages/companies/edit-company.tsx'), 'EditCompanyPage');
+const workList = lazyRouteComponent(() => import('./pages/worklist/worklist.tsx'), 'WorkListPage');
 const companySheet = lazyRouteComponent(() => import('./pages/companies/sheet.tsx'), 'SheetPage');
 const companyChange = lazyRouteComponent(() => import('./pages/companies/change.tsx'), 'ChangePage');
 const laboratory = lazyRouteComponent(() => import('./pages/laboratory/laboratory.tsx'), 'LaboratoryPage');
@@ -111,6 +112,7 @@ const tree = root.addChildren([
   page('/relatorios/$reportId', 'reports:read', report),
   page('/empresas', 'mandates:read', companies),
   page('/empresas/nova', 'mandates:write', editCompany, 'cnpj'),
+  page('/empresas/pendencias', 'mandates:read', workList, 'lista', 'dias'),
   page('/empresas/planilha', 'mandates:write', companySheet),
   page('/empresas/alteracoes/$changeId', 'mandates:read', companyChange),
   page('/empresas/$cnpj', 'mandates:read', company, 'dia', 'leitura'),

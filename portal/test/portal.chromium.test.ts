@@ -15,6 +15,7 @@ import { pageTests } from './chromium/pages.ts';
 import { reportTests } from './chromium/reports.ts';
 import { reviewTests } from './chromium/reviews.ts';
 import { signInTests } from './chromium/sign-in.ts';
+import { workListTests } from './chromium/worklist.ts';
 
 const missing = chromiumMissing();
 
@@ -41,6 +42,7 @@ describe.skipIf(missing !== undefined)(
     pageTests();
     dataTests();
     companyTests();
+    workListTests();
     // Last, because it starts alert evaluation, which adds load.
     outageTests();
   },

@@ -2049,6 +2049,40 @@ export type MandateArea = {
   refusalEmail?: string;
 };
 
+export type WorkItem = {
+  kind:
+    | 'term'
+    | 'instrument'
+    | 'rule'
+    | 'approval'
+    | 'kept_answer'
+    | 'quorum'
+    | 'holding'
+    | 'change'
+    | 'document'
+    | 'unconfirmed';
+  day: string;
+  company: { cnpj: string; name: string | null } | null;
+  ref: string;
+  what: string;
+  losesQuorum: boolean | null;
+};
+
+export type WorkList = {
+  day: string;
+  until: string;
+  counts: { lapses: number; quorum: number; waiting: number };
+  notAnalysed: number;
+  unconfirmed: number;
+  items: WorkItem[];
+  next: string | null;
+};
+
+export type WorkListSubscription = {
+  sendsMail: boolean;
+  subscription: { email: string; days: number; until: string } | null;
+};
+
 export type MandateChangeSummary = {
   id: string;
   status: 'pending' | 'approved' | 'rejected';
@@ -2973,6 +3007,25 @@ export type Api = {
     query: { day?: string; reading?: 'stored' | 'known'; format?: 'pdf' | 'xlsx' };
     answer: Response;
   };
+  'GET /v1/mandates/worklist': {
+    query: {
+      list?: 'lapses' | 'quorum' | 'waiting';
+      days?: '30' | '60' | '90';
+      cursor?: string;
+      limit?: number;
+    };
+    answer: WorkList;
+  };
+  'GET /v1/mandates/worklist/export': {
+    query: { days?: '30' | '60' | '90'; format?: 'csv' | 'xlsx' };
+    answer: Response;
+  };
+  'GET /v1/mandates/worklist/subscription': { answer: WorkListSubscription };
+  'PUT /v1/mandates/worklist/subscription': {
+    body: { email: string; days?: 30 | 60 | 90 };
+    answer: WorkListSubscription;
+  };
+  'DELETE /v1/mandates/worklist/subscription': { answer: WorkListSubscription };
   'GET /v1/mandates/changes': {
     query: { status?: 'pending' | 'approved' | 'rejected'; cursor?: string };
     answer: {

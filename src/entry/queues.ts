@@ -4,7 +4,7 @@ import { consolidateQueues, consolidateRun } from '../consolidate/jobs.ts';
 import { insightQueues } from '../insights/jobs.ts';
 import { lakeQueues, maintenanceRun } from '../lake/jobs.ts';
 import { loadQueues, loadRun } from '../load/jobs.ts';
-import { mandateRetentionQueue } from '../mandates/jobs.ts';
+import { mandateRetentionQueue, workListQueue } from '../mandates/jobs.ts';
 import { migrateQueues, migrateRun } from '../migrate/jobs.ts';
 import { modelQueues, modelRetries } from '../models/jobs.ts';
 import { orderQueues } from '../orders/jobs.ts';
@@ -32,6 +32,7 @@ export const allQueues: readonly Queue<object>[] = [
   ...recoveryQueues,
   auditCheckQueue,
   mandateRetentionQueue,
+  workListQueue,
   ...modelQueues,
 ];
 

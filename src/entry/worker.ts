@@ -77,7 +77,12 @@ export const startWorker = async (
 
   await removeDeadWorkFolders(config.LASTRO_HOME);
   const orders = await workOnOrders(desk);
-  await workOnMandates({ ...desk, store: store.store, retentionDays: config.MANDATES_RETENTION_DAYS });
+  await workOnMandates({
+    ...desk,
+    store: store.store,
+    retentionDays: config.MANDATES_RETENTION_DAYS,
+    publicUrl: parts.reports.publicUrl,
+  });
   const reports = await workOnReports({
     ...parts.reports,
     jobs,

@@ -83,6 +83,13 @@ export const register: RegisterCommands = (program, context) => {
 
 const addOversightCommands: RegisterCommands = (mandates, context) => {
   mandates
+    .command('worklist')
+    .description('list what lapses or waits across all companies, and which lose a quorum')
+    .addOption(new Option('--days <days>', 'how far ahead to look').choices(['30', '60', '90']).default('30'))
+    .addOption(new Option('--out <file>', 'write a .csv or .xlsx file').conflicts('json'))
+    .option(...jsonOption)
+    .action(async (options) => (await import('./worklist/command.ts')).workListCommand(context, options));
+  mandates
     .command('statement')
     .description("write a signed statement of a company's powers on a day; `lastro quorum verify` checks it")
     .argument('<cnpj>', "the company's CNPJ")

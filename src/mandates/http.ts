@@ -37,6 +37,7 @@ import { clientDocuments, readCompanyView, type Viewer } from './view/company.ts
 import { companyViewExample, documentExample, searchExample } from './view/examples.ts';
 import { companyViewSchema, documentSchema, readingSchema, searchSchema } from './view/schema.ts';
 import { searchMandates } from './view/search.ts';
+import { addWorkListRoutes } from './worklist/routes.ts';
 
 export type MandateRoutesDeps = Pick<StatementDeps, 'keys' | 'documentSigner'> & {
   db: Pool;
@@ -70,6 +71,7 @@ export const mandateRoutes =
     addPersonRoutes(app, deps);
     addReferenceRoutes(app, deps);
     addStatementRoute(app, { ...deps, bank: deps.config.BANK_NAME });
+    addWorkListRoutes(app, { ...deps, sendsMail: deps.config.SMTP_URL !== undefined });
     addChangeRoutes(app, {
       ...deps,
       checksKeys: ownsReferenceData(deps.config),

@@ -6,8 +6,11 @@ import type { Log } from '../platform/log.ts';
 import { batch, removeBatches } from '../platform/postgres/batches.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import type { Store } from '../platform/store/store.ts';
+import { openBudget } from './analysis/acts.ts';
 import { objectKey } from './store/documents.ts';
 import { lockMandates } from './store/records.ts';
+import { analyseCompanies } from './worklist/analyse-companies.ts';
+import { planWeeklyMail } from './worklist/subscriptions.ts';
 
 /** Queue of the hourly retention job. A failed job is not retried, because it runs again the next hour. */
 export const mandateRetentionQueue: Queue<object> = {
@@ -17,6 +20,16 @@ export const mandateRetentionQueue: Queue<object> = {
   retryDelayMaxSeconds: 1,
   expireInSeconds: 3_000,
 };
+
+/** Queue of the job that updates the work list and plans its weekly mail. It runs again each minute. */
+export const workListQueue: Queue<object> = {
+  ...mandateRetentionQueue,
+  name: 'mandate-work-list',
+  expireInSeconds: 300,
+};
+
+/** Leaves time for the last company's analysis before the next minute's job. */
+const analysisMs = 35_000;
 
 export type RetentionDeps = { db: Pool; store: Store; clock: () => Date; retentionDays: number };
 
@@ -97,11 +110,24 @@ const removeObjects = async (db: Pool, store: Store, now: Date): Promise<number>
   }
 };
 
-/** Runs the retention of mandates every hour. */
-export const workOnMandates = async (deps: RetentionDeps & { jobs: Jobs; log: Log }): Promise<void> => {
+/** Runs the retention of mandates every hour, and updates the work list every minute. */
+export const workOnMandates = async (
+  deps: RetentionDeps & { jobs: Jobs; log: Log; publicUrl: string },
+): Promise<void> => {
   await deps.jobs.work(mandateRetentionQueue, 1, async () => {
     const removed = await removeExpiredMandates(deps);
     if (removed.versions + removed.objects > 0) deps.log.info(removed, 'mandate retention');
   });
   await deps.jobs.schedule({ queue: mandateRetentionQueue, cron: '47 * * * *' });
+  const onFailure = (cnpj: string, err: unknown): void =>
+    deps.log.error(
+      { err, cnpj },
+      'could not analyse a mandate; the work list shows its quorum as not checked',
+    );
+  await deps.jobs.work(workListQueue, 1, async (_, { signal }) => {
+    const budget = openBudget(analysisMs);
+    await analyseCompanies({ ...deps, onFailure }, () => !signal.aborted && budget.hasTime());
+    await planWeeklyMail(deps);
+  });
+  await deps.jobs.schedule({ queue: workListQueue, cron: '* * * * *' });
 };

@@ -17,6 +17,10 @@ export const tasks = {
     losses: quorumLosses(input, ends, budget),
     isWhole: !budget.isSpent(),
   }),
+  losses: ({ input, ends }: { input: QuorumInput; ends: string[] }, budget: Budget) => ({
+    losses: quorumLosses(input, ends, budget),
+    isWhole: !budget.isSpent(),
+  }),
   impact: ({ input, before }: { input: QuorumInput; before: QuorumInput }, budget: Budget) =>
     impactOf(before, input, budget),
   lint: ({ input }: { input: QuorumInput }, _budget: Budget) =>

@@ -43,6 +43,23 @@ const summaryOf = ({ chaves: _, proposedAt, decidedAt, ...row }: Row): ChangeSum
   decidedAt: decidedAt?.toISOString() ?? null,
 });
 
+/**
+ * The SQL condition that a reader may see a change. `areas` lists `areas ID` for each of their areas, or is NULL for
+ * all; `approvesOutside` is `mayApproveFromOutside`.
+ */
+export const visibleChangeSql = (areas: string, approvesOutside: string): string =>
+  `(${areas}::text[] IS NULL OR NOT EXISTS (
+     SELECT FROM unnest(chaves) c WHERE split_part(c, ' ', 1) NOT IN ('companies', 'people') AND c <> ALL (${areas})
+       AND NOT (${approvesOutside} AND afrouxa_area AND c LIKE 'areas %')))`;
+
+/** The summaries of changes. The caller checks that the reader may see them. */
+export const readChangeSummaries = async (db: Db, ids: readonly string[]): Promise<ChangeSummary[]> =>
+  (
+    await db.query<Row>(`SELECT ${summaryColumns} FROM alteracoes_mandato WHERE alteracao_id = ANY ($1)`, [
+      ids,
+    ])
+  ).rows.map(summaryOf);
+
 const loadChange = async (db: Db, principal: Principal, id: string) => {
   const { rows } = await db.query<Row & { registros: string; documento: string | null; loosens: boolean }>(
     `SELECT ${summaryColumns}, registros, documento, afrouxa_area AS loosens FROM alteracoes_mandato WHERE alteracao_id = $1`,
@@ -131,9 +148,7 @@ export const listChanges = async (
 ): Promise<{ items: ChangeSummary[]; next: string | null }> => {
   const { rows } = await db.query<Row>(
     `SELECT ${summaryColumns} FROM alteracoes_mandato
-     WHERE situacao = $1 AND ($2::text IS NULL OR alteracao_id < $2) AND ($3::text[] IS NULL OR NOT EXISTS (
-       SELECT FROM unnest(chaves) c WHERE split_part(c, ' ', 1) NOT IN ('companies', 'people') AND c <> ALL ($3)
-         AND NOT ($4 AND afrouxa_area AND c LIKE 'areas %')))
+     WHERE situacao = $1 AND ($2::text IS NULL OR alteracao_id < $2) AND ${visibleChangeSql('$3', '$4')}
      ORDER BY alteracao_id DESC LIMIT ${pageSize + 1}`,
     [
       status,

@@ -32,13 +32,19 @@ export const CompaniesPage = () => {
     <Page
       title="Empresas"
       actions={
-        !isClient &&
-        may('mandates:write') && (
+        !isClient && (
           <>
-            <ButtonLink to="/empresas/planilha" variant="default">
-              Importar planilha
+            <ButtonLink to="/empresas/pendencias" variant="default">
+              Pendências
             </ButtonLink>
-            <ButtonLink to="/empresas/nova">Nova empresa</ButtonLink>
+            {may('mandates:write') && (
+              <>
+                <ButtonLink to="/empresas/planilha" variant="default">
+                  Importar planilha
+                </ButtonLink>
+                <ButtonLink to="/empresas/nova">Nova empresa</ButtonLink>
+              </>
+            )}
           </>
         )
       }

@@ -21,6 +21,7 @@ const queues: Record<string, string> = {
   mail: 'E-mail',
   housekeeping: 'Prazos das ordens',
   retention: 'Guarda das ordens',
+  'mandate-work-list': 'Pendências de cadastro',
   'mandate-retention': 'Guarda dos poderes',
   report: 'Relatórios',
   'report-housekeeping': 'Limpeza de relatórios',

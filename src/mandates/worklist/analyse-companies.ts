@@ -1,0 +1,145 @@
+import type { Pool } from 'pg';
+import { transaction } from '../../platform/postgres/pool.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { analyse } from '../analysis/analyse.ts';
+import { lookAheadDays } from '../analysis/tasks.ts';
+import { addDays, earliest } from '../model/instruments.ts';
+import { mandateOf } from '../model/powers.ts';
+import { caseOf, openIds } from '../model/quorum-case.ts';
+import { type End, endsOf } from '../view/ends.ts';
+import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
+
+export type AnalysisDeps = {
+  db: Pool;
+  clock: () => Date;
+  /** Called for a company whose analysis threw. Its quorum is stored as unknown. */
+  onFailure: (cnpj: string, error: unknown) => void;
+};
+
+/** A row of `mandate_work_items`. */
+type Item = { list: string; day: string; kind: string; ref: string; loses_quorum: boolean | null };
+
+/** A company's items, and the day from which they are incomplete, if there is one. */
+type Outlook = { items: Item[]; due: string | undefined };
+
+const batchSize = 200;
+
+/** An analysis looks further than the list, so that it holds for at least a month. */
+const horizonDays = lookAheadDays + 30;
+
+/** Whether some act loses its quorum at an instant, or null if the analysis could not tell. */
+const findLosses = async (
+  { onFailure }: AnalysisDeps,
+  { own, holdings }: Records,
+  { ends, now }: { ends: string[]; now: Date },
+): Promise<(at: string) => boolean | null> => {
+  try {
+    const input = caseOf(mandateOf(own, holdings), now.toISOString(), openIds());
+    const found = await analyse('work-list', 'losses', { input, ends });
+    return (at) => found?.losses.includes(at) || (found?.isWhole ? false : null);
+  } catch (error) {
+    onFailure(own.content.cnpj, error);
+    return () => null;
+  }
+};
+
+const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date): Promise<Outlook> => {
+  if (!records || records.own.content.active === false) return { items: [], due: undefined };
+  const today = dayInBrazil(now);
+  const horizon = addDays(today, horizonDays);
+  const isNear = ({ day }: End): boolean => day >= today && day <= horizon;
+  const own = endsOf(records.own.content);
+  const all = [...own, ...[...records.holdings.values()].flatMap(({ content }) => endsOf(content))];
+  const next = earliest(...all.filter(({ day }) => day > horizon).map(({ day }) => day));
+  const due = next && addDays(next, -lookAheadDays);
+  // The end of an approval sends orders to review, which is no loss of quorum.
+  const decisive = all.filter((end) => isNear(end) && end.kind !== 'approval');
+  const ends = [...new Set(decisive.map(({ at }) => at))];
+  const loses = ends.length > 0 ? await findLosses(deps, records, { ends, now }) : () => false;
+  const lapses = own.filter(isNear).map(({ day, kind, index, at }) => ({
+    list: 'lapses',
+    day,
+    kind,
+    ref: String(index),
+    loses_quorum: kind !== 'approval' && loses(at),
+  }));
+  const losses = [...Map.groupBy(decisive, ({ day }) => day)].flatMap(([day, ofDay]) => {
+    const outcomes = ofDay.map(({ at }) => loses(at));
+    if (outcomes.every((outcome) => outcome === false)) return [];
+    const kind = ofDay.some((end) => own.includes(end)) ? 'quorum' : 'holding';
+    return [{ list: 'quorum', day, kind, ref: '', loses_quorum: outcomes.includes(true) || null }];
+  });
+  const isUnknown = ends.some((at) => loses(at) === null);
+  return { items: [...lapses, ...losses], due: isUnknown ? addDays(today, 2) : due };
+};
+
+// A locked row is being requested again, so its result is already outdated.
+const claimSql = `
+  SELECT a.cnpj FROM mandate_analyses a JOIN unnest($1::text[], $2::uuid[]) AS r (cnpj, token)
+    ON a.cnpj = r.cnpj COLLATE "C" AND a.token = r.token
+  FOR UPDATE OF a SKIP LOCKED`;
+
+const insertSql = `
+  INSERT INTO mandate_work_items (list, day, cnpj, kind, ref, loses_quorum)
+  SELECT * FROM json_to_recordset($2) AS r (list text, day date, cnpj text, kind text, ref text, loses_quorum boolean)
+  UNION ALL
+  SELECT 'waiting', (enviado_em AT TIME ZONE 'America/Sao_Paulo')::date, parte, 'document', hash_sha256, false
+  FROM documentos_mandato d WHERE parte = ANY ($1) AND pelo_cliente AND NOT EXISTS (
+    SELECT FROM versoes_mandato v WHERE v.tipo = 'companies' AND v.chave = d.parte
+      AND (v.documento = d.hash_sha256 OR strpos(v.conteudo, d.hash_sha256) > 0))
+  ON CONFLICT DO NOTHING`;
+
+const rescheduleSql = `
+  WITH next AS (SELECT cnpj COLLATE "C" AS cnpj, due FROM unnest($1::text[], $2::date[]) AS r (cnpj, due)),
+    done AS (DELETE FROM mandate_analyses a USING next n WHERE a.cnpj = n.cnpj AND n.due IS NULL)
+  UPDATE mandate_analyses a SET due = n.due, token = gen_random_uuid() FROM next n
+  WHERE a.cnpj = n.cnpj AND n.due IS NOT NULL`;
+
+type Analysed = Outlook & { cnpj: string; token: string };
+
+/** Replaces the items of the companies that have not changed since they were read. */
+const store = (db: Pool, analysed: readonly Analysed[]): Promise<number> =>
+  transaction(db, async (tx) => {
+    const { rows } = await tx.query<{ cnpj: string }>(claimSql, [
+      analysed.map(({ cnpj }) => cnpj),
+      analysed.map(({ token }) => token),
+    ]);
+    const current = analysed.filter((one) => rows.some(({ cnpj }) => cnpj === one.cnpj));
+    const keys = current.map(({ cnpj }) => cnpj);
+    const items = current.flatMap(({ cnpj, items: own }) => own.map((item) => ({ cnpj, ...item })));
+    await tx.query('DELETE FROM mandate_work_items WHERE cnpj = ANY ($1)', [keys]);
+    await tx.query(insertSql, [keys, JSON.stringify(items)]);
+    await tx.query(rescheduleSql, [keys, current.map(({ due }) => due ?? null)]);
+    return keys.length;
+  });
+
+/**
+ * Brings the work list up to date for the companies that changed, or whose next lapse comes into view by tomorrow.
+ * Returns how many it analysed. It is safe to interrupt, and to run in several processes.
+ */
+export const analyseCompanies = async (
+  deps: AnalysisDeps,
+  hasTime = (): boolean => true,
+): Promise<number> => {
+  const { db, clock } = deps;
+  let total = 0;
+  while (hasTime()) {
+    const now = clock();
+    const { rows } = await db.query<{ cnpj: string; token: string }>(
+      `SELECT cnpj, token FROM mandate_analyses WHERE due <= $1::date + 1 ORDER BY due, cnpj LIMIT ${batchSize}`,
+      [dayInBrazil(now)],
+    );
+    if (rows.length === 0) break;
+    const moment = momentOf(now, undefined, 'stored');
+    const records = await Promise.all(rows.map(({ cnpj }) => readRecordsAt(db, cnpj, moment)));
+    const analysed: Analysed[] = [];
+    for (const [index, row] of rows.entries()) {
+      analysed.push({ ...row, ...(await outlookOf(deps, records[index] ?? null, now)) });
+      if (!hasTime()) break;
+    }
+    const stored = await store(db, analysed);
+    if (stored === 0) break;
+    total += stored;
+  }
+  return total;
+};

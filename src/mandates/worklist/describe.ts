@@ -1,0 +1,90 @@
+import type { Db } from '../../platform/postgres/pool.ts';
+import { readChangeSummaries } from '../changes/changes.ts';
+import type { Company } from '../model/schema.ts';
+import { readRecords } from '../store/records.ts';
+import { readKeyNames } from '../view/company.ts';
+import { subjectOf } from '../view/ends.ts';
+import type { WorkItem } from './schema.ts';
+
+/** An item as it is stored. `cnpj` is empty for a change that is not about one company. */
+export type ItemRow = Pick<WorkItem, 'day' | 'kind' | 'ref' | 'losesQuorum'> & { cnpj: string };
+
+/** What each kind of item is called where nobody may be named. */
+export const kindWords: Record<WorkItem['kind'], string> = {
+  term: 'Mandato',
+  instrument: 'Instrumento',
+  rule: 'Regra',
+  approval: 'Aprovação',
+  kept_answer: 'Resposta guardada de revisão',
+  quorum: 'Fim de mandato, instrumento ou regra',
+  holding: 'Fim de poderes em empresa que a representa',
+  change: 'Alteração à espera de aprovação',
+  document: 'Documento enviado pela empresa',
+  unconfirmed: 'Cadastro a confirmar após uma restauração',
+};
+
+/** The details of the items that are not entries of a record, by CNPJ and reference. */
+const readDetails = async (db: Db, rows: readonly ItemRow[]): Promise<Map<string, string>> => {
+  const ofKind = (wanted: WorkItem['kind']): ItemRow[] => rows.filter(({ kind }) => kind === wanted);
+  const [changes, documents, answers] = [ofKind('change'), ofKind('document'), ofKind('kept_answer')];
+  const details = new Map<string, string>();
+  if (changes.length > 0)
+    for (const { id, subjects, author } of await readChangeSummaries(
+      db,
+      changes.map(({ ref }) => ref),
+    )) {
+      const more = subjects.length > 3 ? ` e mais ${subjects.length - 3}` : '';
+      const key = `${changes.find(({ ref }) => ref === id)?.cnpj} ${id}`;
+      details.set(key, `${subjects.slice(0, 3).join(', ')}${more}, proposta por ${author.name ?? author.id}`);
+    }
+  if (documents.length > 0) {
+    const found = await db.query<{ key: string; name: string }>(
+      `SELECT parte || ' ' || hash_sha256 AS key, nome AS name FROM documentos_mandato
+       WHERE parte = ANY ($1) AND hash_sha256 = ANY ($2)`,
+      [documents.map(({ cnpj }) => cnpj), documents.map(({ ref }) => ref)],
+    );
+    for (const { key, name } of found.rows) details.set(key, name);
+  }
+  if (answers.length > 0) {
+    const names = await readKeyNames(db);
+    const found = await db.query<{ key: string; power: string }>(
+      "SELECT parte || ' ' || resposta_id AS key, poder AS power FROM respostas_revisao WHERE resposta_id = ANY ($1)",
+      [answers.map(({ ref }) => ref)],
+    );
+    for (const { key, power } of found.rows) details.set(key, names[power] ?? power);
+  }
+  return details;
+};
+
+const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: string | undefined): string => {
+  if (company && (kind === 'term' || kind === 'instrument' || kind === 'rule' || kind === 'approval')) {
+    const { name, role } = subjectOf(company, { kind, index: Number(ref) });
+    return {
+      term: `Mandato de ${name} (${role})`,
+      instrument: name,
+      rule: `Regra ${name}`,
+      approval: `Aprovação: ${name}`,
+    }[kind];
+  }
+  return detail ? `${kindWords[kind]}: ${detail}` : kindWords[kind];
+};
+
+/** Adds names from the current records, so that an erased person appears nowhere. */
+export const describeItems = async (db: Db, rows: readonly ItemRow[]): Promise<WorkItem[]> => {
+  const keys = [...new Set(rows.map(({ cnpj }) => cnpj))];
+  const records = await readRecords(
+    db,
+    keys.map((key) => ({ kind: 'companies', key })),
+  );
+  const companies = new Map(keys.map((key, index) => [key, records[index]?.content as Company | undefined]));
+  const details = await readDetails(db, rows);
+  return rows.map((row) => {
+    const { cnpj, ...item } = row;
+    const company = companies.get(cnpj);
+    return {
+      ...item,
+      company: cnpj ? { cnpj, name: company?.name ?? null } : null,
+      what: whatOf(row, company, details.get(`${cnpj} ${row.ref}`)),
+    };
+  });
+};
