@@ -6,7 +6,7 @@ import { mandateRoutes } from '../../src/mandates/http.ts';
 import { migrationRoutes } from '../../src/migrate/http.ts';
 import { modelRoutes } from '../../src/models/http.ts';
 import { orderRoutes } from '../../src/orders/http.ts';
-import { reviewRoutes } from '../../src/orders/orders.ts';
+import { paperRoutes, reviewRoutes } from '../../src/orders/orders.ts';
 import { openHttp } from '../../src/platform/http/server.ts';
 import { silentLog } from '../../src/platform/log.ts';
 import { deliveryRoutes } from '../../src/platform/messaging/http.ts';
@@ -39,6 +39,7 @@ export const openApiDocument = async (): Promise<Document> => {
   await deliveryRoutes({} as Parameters<typeof deliveryRoutes>[0])(app);
   await mandateRoutes({ config: {} } as Parameters<typeof mandateRoutes>[0])(app);
   await reviewRoutes({} as Parameters<typeof reviewRoutes>[0])(app);
+  await paperRoutes({} as Parameters<typeof paperRoutes>[0])(app);
   await migrationRoutes({} as Parameters<typeof migrationRoutes>[0])(app);
   await modelRoutes({} as Parameters<typeof modelRoutes>[0])(app);
   await quorumRoutes({} as Parameters<typeof quorumRoutes>[0])(app);

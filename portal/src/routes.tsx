@@ -30,6 +30,10 @@ declare module '@tanstack/react-router' {
     /** The scope that the page needs. It affects only the display: the server enforces permissions. */
     scope?: Scope;
   }
+  interface HistoryState {
+    /** The individual to edit. A CPF stays out of the URL. */
+    person?: { cpf: string; name: string };
+  }
   interface Register {
     router: ReturnType<typeof createPortalRouter>;
   }
@@ -77,6 +81,8 @@ const editCompany = lazyRouteComponent(() => import('./pages/companies/edit-comp
 const workList = lazyRouteComponent(() => import('./pages/worklist/worklist.tsx'), 'WorkListPage');
 const companySheet = lazyRouteComponent(() => import('./pages/companies/sheet.tsx'), 'SheetPage');
 const companyChange = lazyRouteComponent(() => import('./pages/companies/change.tsx'), 'ChangePage');
+const records = lazyRouteComponent(() => import('./pages/records/records.tsx'), 'RecordsPage');
+const editRecord = lazyRouteComponent(() => import('./pages/records/edit-record.tsx'), 'EditRecordPage');
 const laboratory = lazyRouteComponent(() => import('./pages/laboratory/laboratory.tsx'), 'LaboratoryPage');
 const consorcios = lazyRouteComponent(() => import('./pages/consorcios/consorcios.tsx'), 'ConsorciosPage');
 const quota = lazyRouteComponent(() => import('./pages/consorcios/quota.tsx'), 'QuotaPage');
@@ -117,6 +123,8 @@ const tree = root.addChildren([
   page('/empresas/alteracoes/$changeId', 'mandates:read', companyChange),
   page('/empresas/$cnpj', 'mandates:read', company, 'dia', 'leitura'),
   page('/empresas/$cnpj/editar', 'mandates:write', editCompany),
+  page('/cadastros', 'mandates:read', records, 'aba'),
+  page('/cadastros/$tipo', 'mandates:write', editRecord, 'item'),
   page('/laboratorio', 'quorum:decide', laboratory),
   page('/consorcios', 'consorcios:read', consorcios),
   page('/consorcios/$grupo/$cota', 'consorcios:read', quota),

@@ -3,7 +3,15 @@ import { chromiumMissing } from '../../test/services/chromium.ts';
 import { companyTests } from './chromium/companies.ts';
 import { dataTests } from './chromium/data.ts';
 import { failureTests } from './chromium/failures.ts';
-import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
+import { firstRunTests } from './chromium/first-run.ts';
+import {
+  closeFixture,
+  closePage,
+  openEmptyFixture,
+  openEnglishPage,
+  openFixture,
+  openPage,
+} from './chromium/fixture.ts';
 import { formatTests } from './chromium/formats.ts';
 import { journeyTests, outageTests } from './chromium/journeys.ts';
 import { dutyByKeyboardTests, orderByKeyboardTests } from './chromium/keyboard.ts';
@@ -12,6 +20,7 @@ import { newOrderTests } from './chromium/new-order.ts';
 import { orderSheetTests } from './chromium/order-sheet.ts';
 import { orderTests } from './chromium/orders.ts';
 import { pageTests } from './chromium/pages.ts';
+import { recordTests } from './chromium/records.ts';
 import { reportTests } from './chromium/reports.ts';
 import { reviewTests } from './chromium/reviews.ts';
 import { signInTests } from './chromium/sign-in.ts';
@@ -45,5 +54,17 @@ describe.skipIf(missing !== undefined)(
     workListTests();
     // Last, because it starts alert evaluation, which adds load.
     outageTests();
+  },
+);
+
+describe.skipIf(missing !== undefined)(
+  `a new installation in Chromium${missing ? `: left out, ${missing}` : ''}`,
+  () => {
+    beforeAll(openEmptyFixture);
+    afterAll(closeFixture);
+    beforeEach(openEnglishPage);
+    afterEach(closePage);
+    firstRunTests();
+    recordTests();
   },
 );

@@ -3074,6 +3074,35 @@ export type Api = {
   'GET /v1/reviews/ceilings': { answer: { items: ReviewCeiling[] } };
   'POST /v1/reviews/ceilings/{reviewId}/approve': { answer: { reviewId: string } };
   'GET /v1/orders/{orderKey}/review/documents/{sha256}': { answer: Response };
+  'GET /v1/orders/{orderKey}/papers': {
+    answer: {
+      items: {
+        sha256: string;
+        name: string;
+        mediaType: string;
+        size: number;
+        uploadedBy: string | null;
+        byClient: boolean;
+        uploadedAt: string;
+        signers: string[];
+      }[];
+    };
+  };
+  'POST /v1/orders/{orderKey}/papers': {
+    query: { name: string };
+    body: Blob;
+    answer: {
+      sha256: string;
+      name: string;
+      mediaType: string;
+      size: number;
+      uploadedBy: string | null;
+      byClient: boolean;
+      uploadedAt: string;
+      signers: string[];
+    };
+  };
+  'GET /v1/orders/{orderKey}/papers/{sha256}': { answer: Response };
   'GET /v1/migrations': { answer: Migrations };
   'GET /v1/migrations/{id}': { answer: Migration };
   'GET /v1/models': { answer: CreditModels };

@@ -14,6 +14,7 @@ export type CallOptions<O extends Operation> = {
   path?: Record<string, string>;
   query?: Query<O>;
   body?: Body<O>;
+  headers?: Record<string, string>;
   idempotencyKey?: string;
   signal?: AbortSignal;
 };
@@ -37,11 +38,12 @@ const addressOf = (template: string, path: Record<string, string>, query: unknow
 /** Creates an API client that authenticates with the session cookie. Calls `refused` on a 401. */
 export const createCall =
   ({ refused }: { refused: () => void }): Call =>
-  async (operation, { path = {}, query, body, idempotencyKey, signal } = {}) => {
+  async (operation, { path = {}, query, body, headers, idempotencyKey, signal } = {}) => {
     const [method = '', template = ''] = operation.split(' ');
     const response = await fetch(addressOf(template, path, query), {
       method,
       headers: {
+        ...headers,
         accept: 'application/json',
         'accept-language': 'pt-BR',
         ...(body === undefined

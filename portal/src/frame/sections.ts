@@ -8,8 +8,10 @@ import IconFileText from '@tabler/icons-react/icons/IconFileText';
 import IconFlask from '@tabler/icons-react/icons/IconFlask';
 import IconGauge from '@tabler/icons-react/icons/IconGauge';
 import IconHomeDollar from '@tabler/icons-react/icons/IconHomeDollar';
+import IconListDetails from '@tabler/icons-react/icons/IconListDetails';
 import IconReportAnalytics from '@tabler/icons-react/icons/IconReportAnalytics';
 import IconSettings from '@tabler/icons-react/icons/IconSettings';
+import { useIsClient } from '../pages/companies/links.tsx';
 import { useApiQuery } from '../parts/api-query.ts';
 import { useDesk } from '../session/session.tsx';
 
@@ -26,6 +28,7 @@ export const sections = [
   { to: '/lake', name: 'Lake e SQL', scope: 'lake:read', group: 'Dados', Icon: IconDatabase },
   { to: '/modelos', name: 'Modelos de crédito', scope: 'models:read', group: 'Dados', Icon: IconGauge },
   { to: '/migracao', name: 'Migração', scope: 'ops:read', group: 'Dados', Icon: IconArrowsExchange },
+  { to: '/cadastros', name: 'Cadastros', scope: 'mandates:read', group: 'Configurar', Icon: IconListDetails },
   { to: '/administracao', name: 'Administração', scope: 'ops:read', group: 'Configurar', Icon: IconSettings },
 ] as const;
 
@@ -40,6 +43,7 @@ export const useSections = (): readonly Section[] => {
   const { data } = useApiQuery('GET /v1/migrations', { when: !expired && may('ops:read') });
   const isThere: Partial<Record<Section['to'], boolean>> = {
     '/migracao': (data?.migrations.length ?? 0) > 0,
+    '/cadastros': !useIsClient(),
     '/consorcios': person.hasConsorcio,
   };
   return sections.filter(({ to, scope }) => may(scope) && isThere[to] !== false);

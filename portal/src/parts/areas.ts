@@ -16,7 +16,7 @@ export const useAreas = (): { choices: readonly Option[]; all: boolean; isLoadin
 /** Returns the area for new orders and its parameters: the chosen area, or the user's only one. */
 export const useArea = (chosen: string | undefined) => {
   const areas = useAreas();
-  const only = areas.choices.length === 1 && !areas.all ? areas.choices[0]?.value : undefined;
+  const only = areas.choices.length === 1 ? areas.choices[0]?.value : undefined;
   const areaId = chosen || only || '';
   const standards = useApiQuery('GET /v1/areas/{areaId}/standards', {
     path: { areaId },

@@ -5,7 +5,8 @@ import { useChange } from './action.ts';
 import { Notice } from './notice.tsx';
 import { ProblemNotice } from './problem-notice.tsx';
 
-const maxBytes = 20 * 1024 * 1024;
+export const maxDocumentBytes = 20 * 1024 * 1024;
+export const documentExtensions = '.pdf,.png,.jpg,.jpeg,.tif,.tiff,.webp';
 
 /** Lists supporting documents as download links. */
 export const Documents = ({
@@ -35,7 +36,7 @@ export const Documents = ({
 export const useUpload = (label: string, send: (file: File) => Promise<void>) => {
   const upload = useChange(async (file: File) => {
     // Check the size first: the server would close the connection mid-upload, which looks like an outage.
-    if (file.size > maxBytes) throw new RangeError('too large');
+    if (file.size > maxDocumentBytes) throw new RangeError('too large');
     await send(file);
   });
   const isRefused =
@@ -43,10 +44,7 @@ export const useUpload = (label: string, send: (file: File) => Promise<void>) =>
   return {
     isDone: upload.done,
     button: (
-      <FileButton
-        accept=".pdf,.png,.jpg,.jpeg,.tif,.tiff,.webp"
-        onChange={(file) => file && void upload.run(file)}
-      >
+      <FileButton accept={documentExtensions} onChange={(file) => file && void upload.run(file)}>
         {(props) => (
           <Button variant="default" size="xs" loading={upload.busy} {...props}>
             {label}

@@ -1,6 +1,7 @@
 import { ActionIcon } from '@mantine/core';
 import IconX from '@tabler/icons-react/icons/IconX';
 import { type ReactNode, useEffect, useRef } from 'react';
+import { unbroken } from './unbroken.tsx';
 
 /**
  * The page layout. It sets the window title and focuses the heading on arrival. The main content is on the
@@ -41,9 +42,9 @@ export const Page = ({
               </nav>
             )}
             <h1 ref={heading} tabIndex={-1}>
-              {title}
+              {unbroken(title)}
             </h1>
-            {about && <p className="about">{about}</p>}
+            {about && <p className="about">{unbroken(about)}</p>}
           </div>
           {actions && <div className="actions">{actions}</div>}
         </header>

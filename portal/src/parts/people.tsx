@@ -1,6 +1,7 @@
 import type { OrderParty, OrderPerson, PresentedPerson } from '../../../src/client/openapi.ts';
 import type { Tone } from '../words/order-state.ts';
 import { Glyph } from './state.tsx';
+import { unbroken } from './unbroken.tsx';
 
 const marks: Record<PresentedPerson['standing'], { tone: Tone; label: string }> = {
   signs: { tone: 'good', label: 'Assina' },
@@ -36,9 +37,9 @@ export const People = ({
         <li key={person.id}>
           <StandingGlyph person={person} signable={signable} />
           <div>
-            <strong>{person.name}</strong> <small>{person.capacity}</small>
+            <strong>{person.name}</strong> <small>{unbroken(person.capacity)}</small>
             {(told && stored ? told(stored) : notes).map((text) => (
-              <p key={text}>{text}</p>
+              <p key={text}>{unbroken(text)}</p>
             ))}
           </div>
         </li>

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { unbroken } from './unbroken.tsx';
 
 /** A page section with a heading. `aside` holds actions at the end of the heading row. */
 export const Section = ({
@@ -12,10 +13,10 @@ export const Section = ({
 }) => (
   <section className="section">
     <div className="section-head">
-      <h2>{title}</h2>
+      <h2>{unbroken(title)}</h2>
       {aside}
     </div>
-    {children}
+    {unbroken(children)}
   </section>
 );
 
@@ -27,7 +28,7 @@ export const Facts = ({ rows }: { rows: readonly (readonly [name: string, value:
       .map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>
-          <dd>{value}</dd>
+          <dd>{unbroken(value)}</dd>
         </div>
       ))}
   </dl>

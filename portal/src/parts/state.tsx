@@ -5,6 +5,7 @@ import IconQuestionMark from '@tabler/icons-react/icons/IconQuestionMark';
 import IconX from '@tabler/icons-react/icons/IconX';
 import type { ReactNode } from 'react';
 import type { State, Tone } from '../words/order-state.ts';
+import { unbroken } from './unbroken.tsx';
 
 /** A status label with a coloured dot. `tinted` colours the text too, as at the top of a verdict. */
 export const StateWord = ({
@@ -48,7 +49,7 @@ export const Verdict = ({
     <StateWord tone={tone} tinted>
       {word}
     </StateWord>
-    <h2>{title}</h2>
-    {detail && <p>{detail}</p>}
+    <h2>{unbroken(title)}</h2>
+    {detail && <p>{unbroken(detail)}</p>}
   </section>
 );

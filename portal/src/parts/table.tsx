@@ -1,4 +1,5 @@
 import type { MouseEvent, ReactNode } from 'react';
+import { unbroken } from './unbroken.tsx';
 
 export type Column<Item> = {
   readonly name: string;
@@ -55,7 +56,7 @@ export const Table = <Item,>({
               const Cell = at === 0 ? 'th' : 'td';
               return (
                 <Cell key={column.name} scope={at === 0 ? 'row' : undefined} className={column.className}>
-                  {column.of(item)}
+                  {unbroken(column.of(item))}
                 </Cell>
               );
             })}

@@ -42,6 +42,7 @@ export const useDraft = <State>(name: string, initial: () => State) => {
   const [before] = useState(() => draftsOf(by).forms[name] as Draft<State> | undefined);
   const [state, setNow] = useState<State>(() => before?.state ?? initial());
   const sent = useRef(before?.sent);
+  const latest = useRef(state);
   const save = useCallback(
     (draft: Draft<State> | undefined): void =>
       storeDrafts({ by, forms: { ...draftsOf(by).forms, [name]: draft } }),
@@ -49,11 +50,14 @@ export const useDraft = <State>(name: string, initial: () => State) => {
   );
   const setState = useCallback(
     (next: State): void => {
+      latest.current = next;
       setNow(next);
       save({ state: next, sent: sent.current });
     },
     [save],
   );
+  /** Changes the latest state, for a caller that has waited, such as an upload. */
+  const update = (change: (state: State) => State): void => setState(change(latest.current));
   const keyOf = (content: unknown): string => {
     const text = JSON.stringify(content);
     if (sent.current?.text !== text) {
@@ -66,5 +70,5 @@ export const useDraft = <State>(name: string, initial: () => State) => {
     sent.current = undefined;
     save(undefined);
   };
-  return { state, setState, keyOf, forget, wasRestored: before !== undefined };
+  return { state, setState, update, keyOf, forget, wasRestored: before !== undefined };
 };

@@ -33,6 +33,18 @@ export const failureTests = (): void => {
     await page.unroute('**/v1/operations');
   });
 
+  it('offers to resend dead deliveries that are older than those listed', async () => {
+    const target = 'https://credito.example/retorno';
+    const receiver = { channel: 'webhook', target, pending: 0, deliveredAt: null };
+    const items = [
+      { ...receiver, areaId: 'CRD01', dead: 0 },
+      { ...receiver, areaId: 'CRD02', dead: 2 },
+    ];
+    await page.route('**/v1/receivers', (route) => route.fulfill({ json: { items } }));
+    await as('Renata Prado', `/administracao?${new URLSearchParams({ aba: 'webhooks', item: target })}`);
+    await button('Reenviar as paradas').waitFor();
+  });
+
   it('fits a very long company name on a phone', async () => {
     const name = `Companhia${'Interestadual'.repeat(12)} de Participações`;
     const { orderKey } = await desk.decide(orderOf('joint'));

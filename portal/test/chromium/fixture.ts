@@ -19,7 +19,7 @@ export let page: Page;
 /** The page reused across tests, because loading the portal takes longer than most tests do. */
 let usual: Page | undefined;
 
-let table: OrdersStandIn;
+let table: OrdersStandIn | undefined;
 let browser: Browser;
 let cookies: Map<string, Awaited<ReturnType<BrowserContext['cookies']>>>;
 /** Script errors and Content Security Policy violations reported by the pages. */
@@ -36,13 +36,23 @@ const buildPortal = async (): Promise<void> => {
   await build({ root, logLevel: 'silent' });
 };
 
+const PORTAL_SCOPE = `${parseConfig({}).PORTAL_SCOPE} mandates:read mandates:write mandates:approve`;
+
+/** Opens a new installation: no partner system, no mail, and nothing stored. */
+export const openEmptyFixture = async (): Promise<void> => {
+  await buildPortal();
+  desk = await openDesk({ env: { PORTAL_SCOPE, PARTNERS_URL: '' } });
+  browser = await openChromium();
+  cookies = new Map();
+};
+
 export const openFixture = async (): Promise<void> => {
   await buildPortal();
   table = await startOrdersTable();
   desk = await openDesk({
     env: {
       AWS_ENDPOINT_URL_DYNAMODB: table.url,
-      PORTAL_SCOPE: `${parseConfig({}).PORTAL_SCOPE} mandates:read mandates:write mandates:approve`,
+      PORTAL_SCOPE,
       WEBHOOK_ALLOW_PRIVATE: 'true',
       // Disable automatic redrives, so that dead jobs stay until a user resends them.
       ALERT_ACTIONS: 'off',
@@ -62,11 +72,13 @@ export const closeFixture = async (): Promise<void> => {
   await browser?.close();
   await desk?.close();
   await table?.close();
+  table = undefined;
+  usual = undefined;
 };
 
-const newPage = async (): Promise<Page> => {
+const newPage = async (locale = 'pt-BR'): Promise<Page> => {
   const context = await browser.newContext({
-    locale: 'pt-BR',
+    locale,
     viewport: { width: wide, height: 800 },
     // Disable transitions: a button has too little contrast halfway between two colours.
     reducedMotion: 'reduce',
@@ -86,6 +98,13 @@ const newPage = async (): Promise<Page> => {
 export const openPage = async (): Promise<void> => {
   complaints = [];
   usual ??= await newPage();
+  page = usual;
+};
+
+/** Opens a page in a browser whose language writes the month first. */
+export const openEnglishPage = async (): Promise<void> => {
+  complaints = [];
+  usual ??= await newPage('en-US');
   page = usual;
 };
 
@@ -206,7 +225,33 @@ export const overhangOnPhone = async (): Promise<number> => {
   return found;
 };
 
-/** Returns the WCAG 2.2 AA violations that axe finds, plus any horizontal overflow. */
+/** Returns the words, dates, CNPJs and CPFs that a line break divides, and any native date input. */
+const badlyWritten = (): Promise<string[]> =>
+  page.evaluate(() => {
+    const { body } = window.document;
+    const whole =
+      /\w{2}\.\w{3}\.\w{3}\/\w{4}-\d{2}|[\d•]{3}\.\d{3}\.\d{3}-[\d•]{2}|\d{2}\/\d{2}\/\d{4}|(?<![^\s(])\p{L}{2,20}(?![^\s.,;:)])/gu;
+    const found = [...body.querySelectorAll('input')]
+      .filter(({ type }) => /date|time|month|week/.test(type))
+      .map(({ id }) => `native date input: ${id}`);
+    const texts = window.document.createTreeWalker(body, NodeFilter.SHOW_TEXT);
+    for (let node = texts.nextNode(); node; node = texts.nextNode()) {
+      const parent = node.parentElement;
+      if (!parent || parent.closest('code, pre, textarea, .hidden, .mantine-InputWrapper-label')) continue;
+      for (const { 0: word, index } of (node.textContent ?? '').matchAll(whole)) {
+        const range = new Range();
+        range.setStart(node, index);
+        range.setEnd(node, index + word.length);
+        const lines = new Set(
+          [...range.getClientRects()].filter(({ width }) => width > 0).map(({ top }) => top),
+        );
+        if (lines.size > 1) found.push(`"${word}" is divided in ${parent.outerHTML.slice(0, 80)}`);
+      }
+    }
+    return found;
+  });
+
+/** Returns the WCAG 2.2 AA violations that axe finds, plus any horizontal overflow and divided words. */
 const wrong = async ({ width, colorScheme }: Look): Promise<string[]> => {
   await page.setViewportSize({ width, height: 800 });
   await page.emulateMedia({ colorScheme });
@@ -223,6 +268,7 @@ const wrong = async ({ width, colorScheme }: Look): Promise<string[]> => {
   });
   const excess = await overhang();
   if (excess > 0) found.push(`${excess} too wide`);
+  found.push(...(await badlyWritten()));
   return found.map((text) => `${width} ${colorScheme}: ${text}`);
 };
 

@@ -1,4 +1,5 @@
 import { UnstyledButton } from '@mantine/core';
+import { Link } from '@tanstack/react-router';
 import { count, counted, money } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Panel } from '../../parts/page.tsx';
@@ -6,13 +7,11 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
+import { useDesk } from '../../session/session.tsx';
 import { together } from '../../words/decision.ts';
 import { percent, periodOf } from '../insights/period.ts';
 
-/**
- * Lists the business areas that use Lastro. Their parameters are managed by another system and are read-only
- * here.
- */
+/** Lists the business areas that use Lastro, whether they are stored here or come from a partner system. */
 export const Areas = ({ chosen, look }: { chosen: string | undefined; look: (areaId: string) => void }) => {
   const { data } = useApiQuery('GET /v1/insights/orders', { query: periodOf('30') });
   const used = (areaId: string) => data?.byArea.find(({ key }) => key === areaId);
@@ -22,7 +21,7 @@ export const Areas = ({ chosen, look }: { chosen: string | undefined; look: (are
         <Table
           items={items}
           keyOf={({ areaId }) => areaId}
-          empty="Nenhuma área ainda. Uma área aparece aqui com a sua primeira ordem ou simulação."
+          empty="Nenhuma área ainda. Crie uma em Cadastros; a de um sistema parceiro aparece com a sua primeira ordem ou simulação."
           isChosen={({ areaId }) => areaId === chosen}
           columns={[
             {
@@ -53,6 +52,8 @@ const names = (items: readonly { name: string }[]): string => together(items.map
 
 export const AreaPanel = ({ areaId, close }: { areaId: string; close: () => void }) => {
   const standards = useApiQuery('GET /v1/areas/{areaId}/standards', { path: { areaId } });
+  const stored = useApiQuery('GET /v1/mandates/areas', { when: useDesk().may('mandates:write') });
+  const isStored = stored.data?.items.some(({ record }) => record.id === areaId);
   return (
     <Panel label="Área" title={standards.data?.name ?? areaId} close={close}>
       <QueryResult to={standards}>
@@ -81,8 +82,14 @@ export const AreaPanel = ({ areaId, close }: { areaId: string; close: () => void
             </Section>
             <p className="faint">
               {counted(data.maxRepresentatives, 'representante', 'representantes')} por ordem, no máximo.
-              Estes parâmetros vêm do parametrizador.
             </p>
+            {isStored ? (
+              <Link to="/cadastros/$tipo" params={{ tipo: 'areas' }} search={{ item: areaId }}>
+                Propor alteração
+              </Link>
+            ) : (
+              stored.data && <p className="faint">Estes parâmetros vêm do parametrizador.</p>
+            )}
           </>
         )}
       </QueryResult>

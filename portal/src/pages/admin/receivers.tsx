@@ -34,7 +34,7 @@ export const Receivers = ({
       {({ items }) => (
         <Table
           items={items}
-          keyOf={({ target }) => target}
+          keyOf={({ target, areaId }) => `${areaId} ${target}`}
           isChosen={({ target }) => target === chosen}
           className="named"
           empty="Nenhuma ordem pediu retorno ainda. Para receber resultados por webhook, o sistema da área informa o endereço (callbackUrl) ao criar a ordem."
@@ -80,7 +80,9 @@ const statusOf = (error: string | null): string | undefined =>
 export const ReceiverPanel = ({ target, close }: { target: string; close: () => void }) => {
   const { call, may } = useDesk();
   const deliveries = useApiQuery('GET /v1/deliveries', { query: { target, limit: 20 } });
-  const dead = (deliveries.data?.items ?? []).filter(({ state }) => state === 'dead').length;
+  // The list above has only the latest deliveries, and a dead one may be older.
+  const { data: receivers } = useApiQuery('GET /v1/receivers');
+  const dead = (receivers?.items ?? []).reduce((sum, one) => sum + (one.target === target ? one.dead : 0), 0);
   const resend = useChange(async () => {
     await call('POST /v1/deliveries/resend', { body: { target } });
   });

@@ -13,6 +13,7 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { BackToFirstSteps } from '../records/first-steps.tsx';
 import { CompanyLink, companiesLink, documentAddress } from './links.tsx';
 import { OpenOrders } from './open-orders.tsx';
 import { RecordPreview } from './preview.tsx';
@@ -118,6 +119,7 @@ const Decision = ({ change }: { change: MandateChange }) => {
       }
     >
       <Standing change={change} isOwn={isOwn} />
+      <BackToFirstSteps />
       {approve.problem && <ProblemNotice problem={approve.problem} />}
       <Facts
         rows={[

@@ -68,7 +68,8 @@ export const CompaniesPage = () => {
   );
 };
 
-const Waiting = () => {
+/** The changes and documents that wait for somebody. */
+export const Waiting = () => {
   const { data } = useApiQuery('GET /v1/mandates/changes');
   if (!data) return null;
   return (

@@ -5,6 +5,7 @@ import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord, Verdict } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
+import { RecordDifferences } from '../records/differences.tsx';
 import {
   actWords,
   allButWords,
@@ -80,10 +81,17 @@ const Warnings = ({ findings }: Pick<MandatePreview, 'findings'>) => {
 export const RecordPreview = ({ preview, names }: { preview: MandatePreview; names: Names }) => {
   const { acts, differences } = preview;
   const known = { ...preview.names, ...names };
+  if (preview.kind !== 'companies')
+    return (
+      <>
+        <Warnings findings={preview.findings} />
+        <RecordDifferences kind={preview.kind} preview={preview} names={names} />
+        <Parameters preview={preview} names={names} />
+      </>
+    );
   return (
     <>
-      {preview.kind === 'companies' ? <Impact preview={preview} /> : <Warnings findings={preview.findings} />}
-      <Parameters preview={preview} names={names} />
+      <Impact preview={preview} />
       {acts.length > 0 && (
         <Section title="O que muda nas assinaturas">
           <Table

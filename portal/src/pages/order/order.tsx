@@ -14,6 +14,7 @@ import { partyName } from '../../words/words.ts';
 import { Inquiries } from './inquiries.tsx';
 import { isOpen, OrderActions } from './order-actions.tsx';
 import { OrderPanel } from './order-panel.tsx';
+import { Papers } from './papers.tsx';
 import { PartySection } from './party-section.tsx';
 import './order.css';
 
@@ -76,6 +77,7 @@ export const OrderPage = () => {
       {order.parties.map((party) => (
         <PartySection key={`${party.role} ${party.document}`} order={order} party={party} />
       ))}
+      <Papers order={order} />
       {may('orders:write') && !order.hold && ['bad', 'off'].includes(order.presentation.tone) && (
         <p className="soft">
           {order.verdict === 'no_quorum' ? 'Resolvida a pendência' : 'Para retomar'},{' '}

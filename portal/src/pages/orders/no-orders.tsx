@@ -4,12 +4,15 @@ import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { ButtonLink } from '../../parts/links.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { archiveAge } from '../../words/archive-age.ts';
+import { FirstSteps, useSetup } from '../records/first-steps.tsx';
 import { archiveSearch, type OrderSearch } from './order-query.ts';
 
 /** The empty state of the order list. It suggests creating a first order or searching the archive. */
 export const NoOrders = ({ search }: { search: OrderSearch }) => {
   const { may, settings } = useDesk();
   const isFirst = !Object.values(search).some(Boolean);
+  const setup = useSetup();
+  if (isFirst && setup) return <FirstSteps setup={setup} />;
   if (isFirst)
     return (
       <EmptyState

@@ -1,0 +1,141 @@
+import { Button, Checkbox, FileButton } from '@mantine/core';
+import { useId, useState } from 'react';
+import type { Order } from '../../../../src/client/openapi.ts';
+import type { Violation } from '../../api/problem.ts';
+import { useChange } from '../../parts/action.ts';
+import { useApiQuery } from '../../parts/api-query.ts';
+import { Dialog } from '../../parts/dialog.tsx';
+import { Documents, documentExtensions, maxDocumentBytes } from '../../parts/documents.tsx';
+import { TextField, Violations } from '../../parts/field.tsx';
+import { Form } from '../../parts/form.tsx';
+import { FormErrors } from '../../parts/form-errors.tsx';
+import { Section } from '../../parts/section.tsx';
+import { useDesk } from '../../session/session.tsx';
+import { useIsClient } from '../companies/links.tsx';
+import { checkSignatureForm, type SignatureForm, signersOf, signersToAsk } from './signature-form.ts';
+
+/** The scans of an order's signed paper, as download links. */
+export const Papers = ({ order: { orderKey, signing } }: { order: Order }) => {
+  const isClient = useIsClient();
+  const { data } = useApiQuery('GET /v1/orders/{orderKey}/papers', {
+    path: { orderKey },
+    when: Boolean(signing) && !isClient,
+  });
+  if (!data || data.items.length === 0) return null;
+  return (
+    <Section title="Papel assinado">
+      <Documents documents={data.items} address={(sha256) => `/v1/orders/${orderKey}/papers/${sha256}`} />
+    </Section>
+  );
+};
+
+type Fields = { form: SignatureForm; change: (part: Partial<SignatureForm>) => void };
+
+/** Records who signed a paper and when. The server decides whether those signatures count. */
+export const RecordSignatures = ({ order, close }: { order: Order; close: () => void }) => {
+  const { call } = useDesk();
+  const formId = useId();
+  const [form, setForm] = useState<SignatureForm>({ chosen: [], other: '', signedAt: '', file: null });
+  const [refused, setRefused] = useState<readonly Violation[]>([]);
+  const change: Fields['change'] = (part) => setForm({ ...form, ...part });
+  const send = useChange(async (file: File) => {
+    const path = { orderKey: order.orderKey };
+    const { sha256: paper } = await call('POST /v1/orders/{orderKey}/papers', {
+      path,
+      query: { name: file.name },
+      body: file,
+    });
+    const signatures = signersOf(form).map((document) => ({ document, signedAt: form.signedAt, paper }));
+    await call('POST /v1/orders/{orderKey}/signatures', { path, body: { signatures } });
+    close();
+  });
+  const submit = (): void => {
+    const violations = checkSignatureForm(form, {
+      createdAt: order.createdAt,
+      now: new Date(),
+      maxBytes: maxDocumentBytes,
+    });
+    setRefused(violations);
+    if (violations.length === 0 && form.file) void send.run(form.file);
+  };
+  return (
+    <Dialog
+      opened
+      onClose={close}
+      closeOnClickOutside={false}
+      title="Registrar assinaturas"
+      actions={
+        <>
+          <Button variant="default" onClick={close} disabled={send.busy}>
+            Voltar
+          </Button>
+          <Button type="submit" form={formId} loading={send.busy}>
+            Registrar
+          </Button>
+        </>
+      }
+    >
+      <Violations value={refused}>
+        <Form id={formId} send={submit} className="stack">
+          {refused.length > 0 ? <FormErrors violations={refused} /> : <FormErrors problem={send.problem} />}
+          <p>
+            Confira as assinaturas no papel: o registro não pode ser desfeito. Se foram feitas em momentos
+            diferentes, registre uma de cada vez.
+          </p>
+          <Checkbox.Group
+            label="Quem assinou"
+            value={[...form.chosen]}
+            onChange={(chosen) => change({ chosen })}
+          >
+            <div className="stack signer-choices">
+              {signersToAsk(order).map(({ document, name }) => (
+                <Checkbox key={document} value={document} label={name} />
+              ))}
+            </div>
+          </Checkbox.Group>
+          <TextField
+            label="CPF de outra pessoa que assinou"
+            pointer="/other"
+            required={false}
+            value={form.other}
+            onChange={(other) => change({ other })}
+          />
+          <WhenAndPaper form={form} change={change} />
+        </Form>
+      </Violations>
+    </Dialog>
+  );
+};
+
+const WhenAndPaper = ({ form, change }: Fields) => (
+  <>
+    <TextField
+      label="Assinado em"
+      type="instant"
+      pointer="/signedAt"
+      required
+      hint="Hora de Brasília. Valem os poderes desse momento."
+      value={form.signedAt}
+      onChange={(signedAt) => change({ signedAt })}
+    />
+    <div className="actions">
+      <Button
+        variant="default"
+        size="xs"
+        onClick={() => change({ signedAt: new Date().toISOString().replace(/\.\d+/, '') })}
+      >
+        Foi agora
+      </Button>
+    </div>
+    <div className="actions">
+      <FileButton accept={documentExtensions} onChange={(file) => file && change({ file })}>
+        {(props) => (
+          <Button variant="default" size="xs" {...props}>
+            Anexar o papel assinado
+          </Button>
+        )}
+      </FileButton>
+      <span role="status">{form.file?.name}</span>
+    </div>
+  </>
+);

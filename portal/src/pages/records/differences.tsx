@@ -1,0 +1,71 @@
+import type { MandatePreview } from '../../../../src/client/openapi.ts';
+import { Section } from '../../parts/section.tsx';
+import { type FieldSpec, type RecordKind, specsOf } from './kinds.ts';
+import { personDocumentAddress } from './record-field.tsx';
+import { valueWords } from './record-values.ts';
+import './records.css';
+
+type Names = Readonly<Record<string, string>>;
+
+const Side = ({
+  spec,
+  value,
+  other,
+  names,
+}: {
+  spec: FieldSpec;
+  value: unknown;
+  other: unknown;
+  names: Names;
+}) => {
+  if (value === undefined) return spec.unset ? `padrão (${spec.unset})` : 'em branco';
+  if (spec.type !== 'documents') return valueWords(spec, value, names);
+  return (value as string[]).map((reference, index) => (
+    <a key={reference} href={personDocumentAddress(reference)} download className="record-document">
+      Documento {index + 1}
+      {Array.isArray(other) && !other.includes(reference) && ' (diferente)'}
+    </a>
+  ));
+};
+
+/** Every field that a change sets, alters or clears in a record that is not a company. */
+export const RecordDifferences = ({
+  kind,
+  preview,
+  names,
+}: {
+  kind: RecordKind;
+  preview: MandatePreview;
+  names: Names;
+}) => {
+  const { before, after } = preview.differences[0] ?? {};
+  const specs = specsOf(kind);
+  // The approver must also see a field that this version of the portal does not know.
+  const unknown = Object.keys({ ...before, ...after }).filter(
+    (name) => !specs.some((spec) => spec.name === name),
+  );
+  const changed = [
+    ...specs.filter(({ name }) => before?.[name] !== undefined || after?.[name] !== undefined),
+    ...unknown.map((name): FieldSpec => ({ name, label: name, type: 'text' })),
+  ];
+  return (
+    <Section title={before ? `O que muda no cadastro de ${preview.name}` : `Novo cadastro: ${preview.name}`}>
+      <ul className="lines">
+        {changed.map((spec) => (
+          <li key={spec.name}>
+            <p className="soft">{spec.label}</p>
+            {before && (
+              <>
+                de <Side spec={spec} value={before[spec.name]} other={after?.[spec.name]} names={names} />{' '}
+                para{' '}
+              </>
+            )}
+            <strong>
+              <Side spec={spec} value={after?.[spec.name]} other={before?.[spec.name]} names={names} />
+            </strong>
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+};

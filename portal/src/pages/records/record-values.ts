@@ -1,0 +1,69 @@
+import { amount, centsOf, date, plainDocument } from '../../format.ts';
+import { type FieldSpec, type RecordKind, specsOf } from './kinds.ts';
+
+/** What one field shows. An empty text is a field that the record omits. */
+export type Value = string | readonly string[];
+export type Values = Readonly<Record<string, Value>>;
+export type StoredRecord = Readonly<Record<string, unknown>>;
+
+/** Punctuates a CPF in full. Editing or approving one needs every digit. */
+export const fullCpf = (cpf: string): string => cpf.replace(/^(\d{3})(\d{3})(\d{3})(\d{2})$/, '$1.$2.$3-$4');
+
+const shown = ({ type }: FieldSpec, stored: unknown): Value => {
+  if (stored === undefined) return '';
+  if (Array.isArray(stored)) return type === 'cpfs' ? stored.map(fullCpf) : stored;
+  if (type === 'amount') return amount(Number(String(stored).replace('.', '')));
+  return type === 'cpf' ? fullCpf(String(stored)) : String(stored);
+};
+
+/** Returns the form of a record. It holds only the values of the kind's fields. */
+export const valuesOf = (kind: RecordKind, record: StoredRecord): Values =>
+  Object.fromEntries(specsOf(kind).map((spec) => [spec.name, shown(spec, record[spec.name])]));
+
+const reais = (text: string): string => {
+  const cents = centsOf(text);
+  // The API would accept "1.50", which in Brazil is more likely a slip than one and a half.
+  return cents === null
+    ? 'invalid'
+    : String(cents)
+        .padStart(3, '0')
+        .replace(/\d{2}$/, '.$&');
+};
+
+/** Text that cannot be read is sent in a form that the API refuses, so that it never becomes the default. */
+const saved = ({ type, required }: FieldSpec, value: Value): unknown => {
+  if (typeof value !== 'string') return type === 'cpfs' ? value.map(plainDocument) : value;
+  const text = value.trim();
+  if (text === '') return required && type === 'cpf' ? '' : undefined;
+  if (type === 'flag') return text === 'true';
+  if (type === 'amount') return reais(text);
+  if (type === 'integer')
+    return /^(\d+|\d{1,3}(\.\d{3})+)$/.test(text) ? Number(text.replaceAll('.', '')) : text;
+  return type === 'cpf' ? plainDocument(text) : text;
+};
+
+/** Returns the record that a form shows. */
+export const recordOf = (kind: RecordKind, values: Values): StoredRecord =>
+  Object.fromEntries(
+    specsOf(kind)
+      .map((spec) => [spec.name, saved(spec, values[spec.name] ?? '')])
+      .filter(([, value]) => value !== undefined),
+  );
+
+/** Describes a stored value. `names` has the names of the catalog's keys. */
+export const valueWords = (
+  spec: FieldSpec,
+  stored: unknown,
+  names: Readonly<Record<string, string>>,
+): string => {
+  if (typeof stored === 'boolean') return stored ? 'sim' : 'não';
+  if (spec.type === 'day') return date(String(stored));
+  if (spec.type === 'amount') return `R$\u00a0${shown(spec, stored)}`;
+  const known = typeof spec.options === 'string' ? names : spec.options;
+  return (
+    [shown(spec, stored)]
+      .flat()
+      .map((text) => (known && Object.hasOwn(known, text) ? known[text] : text))
+      .join(', ') || 'nenhum'
+  );
+};

@@ -1,0 +1,27 @@
+import { Children, cloneElement, Fragment, isValidElement, type ReactNode } from 'react';
+
+/** A CNPJ, or a CPF that may be masked. Browsers would end a line after its hyphen or slash. */
+const documentNumber = /(\w{2}\.\w{3}\.\w{3}\/\w{4}-\d{2}|[\d•]{3}\.\d{3}\.\d{3}-[\d•]{2})/;
+
+/**
+ * Keeps each CNPJ and CPF in a text on one line. It adds no character, so a copied number stays valid. It looks into
+ * HTML elements, but not into components.
+ */
+export const unbroken = (node: ReactNode): ReactNode =>
+  Children.map(node, (child) => {
+    if (typeof child === 'string')
+      return child.split(documentNumber).map((part, index) =>
+        index % 2 === 0 ? (
+          part
+        ) : (
+          // biome-ignore lint/suspicious/noArrayIndexKey: the parts of one text never move
+          <span key={index} className="unbroken">
+            {part}
+          </span>
+        ),
+      );
+    const isPlain =
+      isValidElement<{ children?: ReactNode }>(child) &&
+      (typeof child.type === 'string' || child.type === Fragment);
+    return isPlain && child.props.children ? cloneElement(child, {}, unbroken(child.props.children)) : child;
+  });

@@ -1,0 +1,100 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { sections } from '../../src/mandates/model/schema.ts';
+import { cpfNumber } from '../../test/services/document-numbers.ts';
+import { checkSignatureForm } from '../src/pages/order/signature-form.ts';
+import { kindNames, specsOf } from '../src/pages/records/kinds.ts';
+import { recordOf, valuesOf } from '../src/pages/records/record-values.ts';
+
+/** Texts of every format that the records use. Each field keeps those that its schema accepts. */
+const texts = fc.oneof(
+  fc.string({ unit: 'grapheme', minLength: 1 }),
+  fc.stringMatching(/^[A-Za-z0-9_.-]{1,12}$/),
+  fc.stringMatching(/^(0|[1-9]\d{0,12})\.\d{2}$/),
+  fc.stringMatching(/^\+?\d{10,15}$/),
+  fc.stringMatching(/^sha256:[0-9a-f]{64}$/),
+  fc.stringMatching(/^(19|20)\d{2}-0[1-9]-[12][0-8]$/),
+  fc.stringMatching(/^[a-z]{1,8}@banco\.example$/),
+  fc.integer({ min: 1, max: 999 }).map(cpfNumber),
+);
+
+/** Valid values of a schema. It is built from the schema alone, so it covers a field that the portal lacks. */
+const valid = (schema: z.core.$ZodType): fc.Arbitrary<unknown> => {
+  if (schema instanceof z.ZodOptional) return fc.option(valid(schema.unwrap()), { nil: undefined, freq: 3 });
+  if (schema instanceof z.ZodObject)
+    return fc.record(
+      Object.fromEntries(Object.entries(schema.shape).map(([name, one]) => [name, valid(one)])),
+    );
+  if (schema instanceof z.ZodBoolean) return fc.boolean();
+  if (schema instanceof z.ZodEnum) return fc.constantFrom(...schema.options);
+  if (schema instanceof z.ZodNumber)
+    return fc.integer({ min: schema.minValue ?? 0, max: schema.maxValue ?? 0 });
+  const values: fc.Arbitrary<unknown> =
+    schema instanceof z.ZodArray ? fc.array(valid(schema.element), { maxLength: 3 }) : texts;
+  return values.filter((value) => z.safeParse(schema, value).success);
+};
+
+describe.each(kindNames)('the form of %s', (kind) => {
+  it('saves any valid record unchanged', () => {
+    fc.assert(
+      fc.property(valid(sections[kind]), (given) => {
+        const record = JSON.parse(JSON.stringify(sections[kind].parse(given)));
+        const draft = JSON.parse(JSON.stringify(valuesOf(kind, record)));
+        expect(recordOf(kind, draft)).toStrictEqual(record);
+      }),
+      { seed: 1, numRuns: 100 },
+    );
+  });
+
+  it('shows every field of the file format, with all of its options', () => {
+    const shape: Record<string, z.ZodType> = sections[kind].shape;
+    expect(
+      specsOf(kind)
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(Object.keys(shape).sort());
+    for (const { name, options } of specsOf(kind)) {
+      const json = z.toJSONSchema(shape[name] as z.ZodType);
+      const allowed = json.enum ?? (json.items as typeof json | undefined)?.enum;
+      if (allowed) expect(Object.keys(options ?? {}).sort(), name).toEqual(allowed.toSorted());
+    }
+  });
+});
+
+describe('text that a form cannot read', () => {
+  it.each([
+    { maxAmount: '1.50' },
+    { maxAmount: 'cem' },
+    { signingDeadlineDays: '1,5' },
+    { maxGuarantors: 'dois' },
+  ])('is refused instead of lifting the limit: %j', (typed) => {
+    const record = recordOf('areas', { id: 'A', name: 'A', ...typed });
+    expect(sections.areas.safeParse(record).error?.issues.map(({ path }) => path[0])).toEqual(
+      Object.keys(typed),
+    );
+  });
+});
+
+describe('the form of signatures', () => {
+  const order = { createdAt: '2026-11-25T12:00:00Z', now: new Date('2026-11-26T12:00:00Z'), maxBytes: 3 };
+  const form = {
+    chosen: [cpfNumber(1)],
+    other: '',
+    signedAt: '2026-11-25T15:00:00Z',
+    file: new File(['pdf'], 'a.pdf'),
+  };
+
+  it.each([
+    [{}, []],
+    [{ chosen: [] }, ['/chosen']],
+    [{ other: '123' }, ['/other']],
+    [{ signedAt: '' }, ['/signedAt']],
+    [{ signedAt: '2026-11-24T15:00:00Z' }, ['/signedAt']],
+    [{ signedAt: '2026-11-27T15:00:00Z' }, ['/signedAt']],
+    [{ file: null }, ['/file']],
+    [{ file: new File(['large'], 'a.pdf') }, ['/file']],
+  ])('checks %j before anything is uploaded', (change, pointers) =>
+    expect(checkSignatureForm({ ...form, ...change }, order).map(({ pointer }) => pointer)).toEqual(pointers),
+  );
+});
