@@ -12,9 +12,10 @@ const createArea = async (): Promise<void> => {
   await link('Cadastrar área').waitFor();
   expect(await inaccessible()).toEqual([]);
   await link('Cadastrar área').click();
+  await page.getByLabel('Valor máximo').fill('5.000.000');
+  await page.getByRole('heading', { level: 1 }).scrollIntoViewIfNeeded();
   await page.getByLabel('Nome', { exact: true }).fill('Crédito Empresas');
   await page.getByLabel('Código', { exact: true }).fill('CRD01');
-  await page.getByLabel('Valor máximo').fill('5.000.000');
   await page.getByText('Novo cadastro: Crédito Empresas').waitFor();
   expect(await inaccessible()).toEqual([]);
   const change = await propose('Primeira área.');

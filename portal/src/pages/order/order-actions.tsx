@@ -10,8 +10,6 @@ import { AreaField } from '../../parts/field.tsx';
 import { ButtonLink } from '../../parts/links.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { partyName } from '../../words/words.ts';
-import { useIsClient } from '../companies/links.tsx';
-import { RecordSignatures } from './papers.tsx';
 
 export const isOpen = ({ status }: Order): boolean => status === 'draft' || status === 'processing';
 
@@ -113,8 +111,7 @@ const DecideAgain = ({ order: { orderKey }, close }: DialogProps) => {
 /** The action buttons available in the order's current state. */
 export const OrderActions = ({ order }: { order: Order }) => {
   const { may } = useDesk();
-  const [dialog, setDialog] = useState<'cancel' | 'withdraw' | 'decide' | 'sign' | null>(null);
-  const mayRecord = !useIsClient() && may('orders:write');
+  const [dialog, setDialog] = useState<'cancel' | 'withdraw' | 'decide' | null>(null);
   const { orderKey } = order;
   const close = (): void => setDialog(null);
   return (
@@ -123,9 +120,6 @@ export const OrderActions = ({ order }: { order: Order }) => {
         <ButtonLink to="/revisao/$orderKey" params={{ orderKey }}>
           Revisar
         </ButtonLink>
-      )}
-      {mayRecord && order.signingState === 'awaiting_signatures' && (
-        <Button onClick={() => setDialog('sign')}>Registrar assinaturas</Button>
       )}
       {order.certificate && (
         <Button component="a" href={`/v1/orders/${orderKey}/document`} target="_blank" variant="default">
@@ -166,7 +160,6 @@ export const OrderActions = ({ order }: { order: Order }) => {
       )}
       {dialog === 'cancel' && <Cancel order={order} close={close} />}
       {dialog === 'decide' && <DecideAgain order={order} close={close} />}
-      {dialog === 'sign' && <RecordSignatures order={order} close={close} />}
       {dialog === 'withdraw' && <Withdraw order={order} close={close} />}
     </>
   );

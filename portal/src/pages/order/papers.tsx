@@ -14,17 +14,34 @@ import { useDesk } from '../../session/session.tsx';
 import { useIsClient } from '../companies/links.tsx';
 import { checkSignatureForm, type SignatureForm, signersOf, signersToAsk } from './signature-form.ts';
 
-/** The scans of an order's signed paper, as download links. */
-export const Papers = ({ order: { orderKey, signing } }: { order: Order }) => {
-  const isClient = useIsClient();
-  const { data } = useApiQuery('GET /v1/orders/{orderKey}/papers', {
-    path: { orderKey },
-    when: Boolean(signing) && !isClient,
-  });
-  if (!data || data.items.length === 0) return null;
+/** The scans of an order's signed paper, and the button that records signatures from one. */
+export const Papers = ({ order }: { order: Order }) => {
+  const { orderKey, signing, signingState } = order;
+  const { may } = useDesk();
+  const [isOpen, setOpen] = useState(false);
+  const isStaff = !useIsClient();
+  const papers =
+    useApiQuery('GET /v1/orders/{orderKey}/papers', { path: { orderKey }, when: Boolean(signing) && isStaff })
+      .data?.items ?? [];
+  const mayRecord = isStaff && may('orders:write') && signingState === 'awaiting_signatures';
+  if (papers.length === 0 && !mayRecord) return null;
   return (
-    <Section title="Papel assinado">
-      <Documents documents={data.items} address={(sha256) => `/v1/orders/${orderKey}/papers/${sha256}`} />
+    <Section
+      title="Papel assinado"
+      aside={
+        mayRecord && (
+          <Button variant="default" size="xs" onClick={() => setOpen(true)}>
+            Registrar assinaturas
+          </Button>
+        )
+      }
+    >
+      {papers.length === 0 ? (
+        <p className="soft">Se a ordem foi assinada em papel, registre quem assinou e anexe a cópia.</p>
+      ) : (
+        <Documents documents={papers} address={(sha256) => `/v1/orders/${orderKey}/papers/${sha256}`} />
+      )}
+      {isOpen && <RecordSignatures order={order} close={() => setOpen(false)} />}
     </Section>
   );
 };
@@ -32,12 +49,15 @@ export const Papers = ({ order: { orderKey, signing } }: { order: Order }) => {
 type Fields = { form: SignatureForm; change: (part: Partial<SignatureForm>) => void };
 
 /** Records who signed a paper and when. The server decides whether those signatures count. */
-export const RecordSignatures = ({ order, close }: { order: Order; close: () => void }) => {
+const RecordSignatures = ({ order, close }: { order: Order; close: () => void }) => {
   const { call } = useDesk();
   const formId = useId();
   const [form, setForm] = useState<SignatureForm>({ chosen: [], other: '', signedAt: '', file: null });
   const [refused, setRefused] = useState<readonly Violation[]>([]);
-  const change: Fields['change'] = (part) => setForm({ ...form, ...part });
+  const change: Fields['change'] = (part) => {
+    setForm({ ...form, ...part });
+    setRefused([]);
+  };
   const send = useChange(async (file: File) => {
     const path = { orderKey: order.orderKey };
     const { sha256: paper } = await call('POST /v1/orders/{orderKey}/papers', {
@@ -122,7 +142,7 @@ const WhenAndPaper = ({ form, change }: Fields) => (
       <Button
         variant="default"
         size="xs"
-        onClick={() => change({ signedAt: new Date().toISOString().replace(/\.\d+/, '') })}
+        onClick={() => change({ signedAt: new Date(Math.ceil(Date.now() / 1_000) * 1_000).toISOString() })}
       >
         Foi agora
       </Button>

@@ -96,7 +96,10 @@ const areaParts: KindSpec['parts'] = {
     field('integer', 'evidenceRetentionDays', 'Dias de guarda das evidências', { unset: '3.650' }),
   ],
   Avisos: [
-    field('flag', 'notify', 'Avisa quem assina', { unset: 'sim' }),
+    field('flag', 'notify', 'Avisa quem assina', {
+      unset: 'sim',
+      hint: 'Só funciona se a instalação envia e-mail.',
+    }),
     field('flag', 'callbacks', 'Aceita endereço de retorno', { unset: 'sim' }),
     field('text', 'refusalEmail', 'E-mail para ordens sem quórum'),
   ],
@@ -121,7 +124,7 @@ const personParts: KindSpec['parts'] = {
         widowed: 'Viúvo(a)',
       },
     }),
-    field('flag', 'separateProperty', 'Separação de bens por pacto antenupcial', { unset: 'não' }),
+    field('flag', 'separateProperty', 'Separação de bens', { unset: 'não', hint: 'Por pacto antenupcial.' }),
     field('cpf', 'spouse', 'CPF do cônjuge', { hint: 'Cadastre também o cônjuge, para que possa assinar.' }),
   ],
   Capacidade: [
