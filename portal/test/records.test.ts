@@ -5,7 +5,8 @@ import { sections } from '../../src/mandates/model/schema.ts';
 import { cpfNumber } from '../../test/services/document-numbers.ts';
 import { checkSignatureForm } from '../src/pages/order/signature-form.ts';
 import { kindNames, specsOf } from '../src/pages/records/kinds.ts';
-import { recordOf, valuesOf } from '../src/pages/records/record-values.ts';
+import { recordOf, type StoredRecord, valuesOf } from '../src/pages/records/record-values.ts';
+import { fieldPaths, missingPaths } from './schema-fields.ts';
 
 /** Texts of every format that the records use. Each field keeps those that its schema accepts. */
 const texts = fc.oneof(
@@ -47,18 +48,19 @@ describe.each(kindNames)('the form of %s', (kind) => {
     );
   });
 
-  it('shows every field of the file format, with all of its options', () => {
-    const shape: Record<string, z.ZodType> = sections[kind].shape;
-    expect(
-      specsOf(kind)
-        .map(({ name }) => name)
+  it('can enter every field of the file format, and offers all of its options', () => {
+    const saved = fc
+      .sample(valid(sections[kind]), { seed: 1, numRuns: 60 })
+      .map((record) => recordOf(kind, valuesOf(kind, record as StoredRecord)));
+    expect(missingPaths(sections[kind], saved)).toEqual([]);
+    const offered = specsOf(kind).flatMap(({ name, options }) =>
+      typeof options === 'object' ? Object.keys(options).map((word) => `/${name}=${word}`) : [],
+    );
+    expect(offered.sort()).toEqual(
+      fieldPaths(sections[kind])
+        .filter((path) => path.includes('='))
         .sort(),
-    ).toEqual(Object.keys(shape).sort());
-    for (const { name, options } of specsOf(kind)) {
-      const json = z.toJSONSchema(shape[name] as z.ZodType);
-      const allowed = json.enum ?? (json.items as typeof json | undefined)?.enum;
-      if (allowed) expect(Object.keys(options ?? {}).sort(), name).toEqual(allowed.toSorted());
-    }
+    );
   });
 });
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { as, button, heading, inaccessible, link, page, verdict } from './fixture.ts';
+import { as, button, go, inaccessible, link, page, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
-import { approve, pdf, propose } from './records.ts';
+import { approve, path, pdf, propose } from './records.ts';
 
 const box = (name: string) => page.getByRole('group', { name, exact: true });
 const cnpj = cnpjNumber(1);
@@ -26,31 +26,70 @@ const createArea = async (): Promise<void> => {
   expect(await inaccessible()).toEqual([]);
 };
 
+const enterPerson = async (number: number, name: string, document: string, role: string): Promise<void> => {
+  const person = box(`Representante ${number}`);
+  await person.getByLabel('Nome').fill(name);
+  await person.getByLabel('CPF ou CNPJ').fill(document);
+  await person.getByLabel('Cargo').selectOption(role);
+  await person.getByLabel('Desde').pressSequentially('01022020');
+};
+
 const enterCompany = async (): Promise<void> => {
   await as('Renata Prado');
   await link('Cadastrar empresa').click();
   await page.getByLabel('Razão social').fill('Padaria Aurora Ltda');
   await page.getByLabel('CNPJ', { exact: true }).fill(cnpj);
-  await box('Representante 1').getByLabel('Nome').fill('Helena Albuquerque');
-  await box('Representante 1').getByLabel('CPF').fill(cpfNumber(1));
-  await box('Representante 1').getByLabel('Cargo').fill('diretor');
-  await approve(await propose('Contrato social.'));
+  const add = (instrument: number, what: string) =>
+    box(`Instrumento ${instrument}`).getByRole('button', { name: what, exact: true }).click();
+  await box('Instrumento 1').locator('input[type=file]').setInputFiles(pdf('contrato social.pdf'));
+  await link('contrato social.pdf').waitFor();
+  await enterPerson(1, 'Helena Albuquerque', cpfNumber(1), 'administrador');
+  for (let more = 0; more < 3; more++) await add(1, 'Representante');
+  await enterPerson(2, 'Horizonte Participações S.A.', cnpjNumber(2), 'sócio');
+  await enterPerson(3, 'Otávio Vasconcelos', cpfNumber(3), 'diretor');
+  await enterPerson(4, 'Beatriz Figueiredo', cpfNumber(4), 'diretor');
+  await box('Regra 1').getByLabel('O que a cláusula diz').selectOption('socia-pessoa-juridica');
+  await box('Regra 1').getByLabel('Sócia pessoa jurídica').selectOption('sócio');
+  await add(1, 'Regra');
+  await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('review');
+  await box('Regra 2').getByLabel('Texto da cláusula').fill('Onerar imóveis depende dos sócios.');
+
+  await button('Procuração').click();
+  await enterPerson(5, 'Paulo Bittencourt', cpfNumber(5), 'procurador');
+  await box('Regra 3').getByLabel('O que a cláusula diz').selectOption('procurador-com-alcada');
+  await box('Regra 3').getByLabel('Alçada por ato').fill('150.000');
+  await box('Regra 3').getByLabel('Total por mês').fill('200.000');
+  await verdict(/Paulo Bittencourt/).waitFor();
+  await approve(await propose('Contrato social e procuração.'));
 };
 
-const placeOrder = async (): Promise<void> => {
+/** Returns the path of the order. */
+const placeAndReviewOrder = async (): Promise<string> => {
   await as('Renata Prado');
   await link('Criar a primeira ordem').click();
   await fillOrder(cnpj);
-  await verdict(/Helena/).waitFor();
+  await page.getByText('A ordem vai para revisão por uma segunda pessoa.').waitFor();
   await button('Criar ordem Ctrl ↵').click();
-  await heading('Padaria Aurora Ltda').waitFor();
+  await link('Revisar').waitFor();
+  const order = path();
+  await as('Clara Nogueira', order);
+  await link('Revisar').click();
+  await page.getByRole('radio', { name: 'Não vale para este ato' }).click();
+  await page.getByLabel('Justificativa').fill('A operação não onera imóveis.');
+  await page.getByLabel('Documento que comprova').fill('Minuta da cédula');
+  await page.getByRole('button', { name: /^Concluir/ }).click();
+  await page.waitForURL(/\/revisao$/);
+  await go(order);
+  await verdict(/Paulo Bittencourt/).waitFor();
+  expect(await inaccessible()).toEqual([]);
+  return order;
 };
 
 const recordSignatures = async (): Promise<void> => {
   await button('Registrar assinaturas').click();
   await button('Registrar').click();
   await page.getByText('Corrija 3 pontos').waitFor();
-  await page.getByRole('checkbox', { name: /^Helena/ }).check();
+  for (const name of [/^Helena/, /^Otávio/, /^Beatriz/]) await page.getByRole('checkbox', { name }).check();
   await button('Foi agora').click();
   await page.getByRole('dialog').locator('input[type=file]').setInputFiles(pdf('cédula assinada.pdf'));
   expect(await inaccessible()).toEqual([]);
@@ -65,7 +104,7 @@ export const firstRunTests = (): void => {
   it('takes a back office from nothing to a signed order, in the portal alone', async () => {
     await createArea();
     await enterCompany();
-    await placeOrder();
+    await placeAndReviewOrder();
     await recordSignatures();
   }, 240_000);
 };

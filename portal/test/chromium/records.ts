@@ -4,6 +4,7 @@ import { pdfOf } from '../../../test/services/mandates.ts';
 import { as, button, desk, go, heading, inaccessible, link, page } from './fixture.ts';
 
 export const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: pdfOf(name) });
+export const path = (): string => new URL(page.url()).pathname.replace('/portal', '');
 const field = (label: string) => page.getByLabel(new RegExp(`^${label}( \\(opcional\\))?$`));
 
 /** Sends the open form for approval, which its author cannot give, and returns the path of the change. */
@@ -12,7 +13,7 @@ export const propose = async (reason: string): Promise<string> => {
   await button('Enviar para aprovação').click();
   await page.getByText('Outra pessoa precisa aprovar.').waitFor();
   expect(await button('Aprovar alteração').count()).toBe(0);
-  return new URL(page.url()).pathname.replace('/portal', '');
+  return path();
 };
 
 export const approve = async (change: string): Promise<void> => {

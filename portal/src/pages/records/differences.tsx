@@ -21,7 +21,7 @@ const Side = ({
   if (value === undefined) return spec.unset ? `padrão (${spec.unset})` : 'em branco';
   if (spec.type !== 'documents') return valueWords(spec, value, names);
   return (value as string[]).map((reference, index) => (
-    <a key={reference} href={personDocumentAddress(reference)} download className="record-document">
+    <a key={reference} href={personDocumentAddress(reference)} download className="value-document">
       Documento {index + 1}
       {Array.isArray(other) && !other.includes(reference) && ' (diferente)'}
     </a>

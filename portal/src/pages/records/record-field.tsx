@@ -94,7 +94,7 @@ const Choices = ({ spec, pointer, items, options, onChange }: ListProps) => (
     value={[...items]}
     onChange={onChange}
   >
-    <div className="record-choices">
+    <div className="value-choices">
       {withChosen(options, items).map(({ value, name }) => (
         <Checkbox key={value} value={value} label={name} />
       ))}
@@ -103,11 +103,11 @@ const Choices = ({ spec, pointer, items, options, onChange }: ListProps) => (
 );
 
 const Assistants = ({ spec, pointer, items, onChange }: ListProps) => (
-  <fieldset className="record-list" id={fieldId(pointer)} tabIndex={-1}>
+  <fieldset className="value-list" id={fieldId(pointer)} tabIndex={-1}>
     <legend className="mantine-InputWrapper-label">{spec.label}</legend>
     {items.map((cpf, index) => (
       // biome-ignore lint/suspicious/noArrayIndexKey: the text changes while it is typed
-      <div key={index} className="record-row">
+      <div key={index} className="value-row">
         <OtherPerson
           label={`CPF do assistente ${index + 1}`}
           pointer={`${pointer}/${index}`}
@@ -141,7 +141,7 @@ const PersonDocuments = ({ spec, pointer, items, owner, onChange }: ListProps) =
     [...owner.documents, ...uploaded].find(({ sha256 }) => reference.endsWith(sha256))?.name ??
     `Documento ${index + 1}`;
   return (
-    <fieldset className="record-list" id={fieldId(pointer)} tabIndex={-1}>
+    <fieldset className="value-list" id={fieldId(pointer)} tabIndex={-1}>
       <legend className="mantine-InputWrapper-label">{spec.label}</legend>
       {[...new Set(items)].map((reference, index) => (
         <div key={reference} className="actions">
