@@ -55,7 +55,9 @@ const enterCompany = async (): Promise<void> => {
   await box('Regra 2').getByLabel('Texto da cláusula').fill('Onerar imóveis depende dos sócios.');
 
   await button('Procuração').click();
+  await add(2, 'Representante');
   await enterPerson(5, 'Paulo Bittencourt', cpfNumber(5), 'procurador');
+  await add(2, 'Regra');
   await box('Regra 3').getByLabel('O que a cláusula diz').selectOption('procurador-com-alcada');
   await box('Regra 3').getByLabel('Alçada por ato').fill('150.000');
   await box('Regra 3').getByLabel('Total por mês').fill('200.000');
