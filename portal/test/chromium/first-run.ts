@@ -1,5 +1,7 @@
+import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { date, isoDay } from '../../src/format.ts';
 import { as, button, go, inaccessible, link, page, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 import { approve, path, pdf, propose } from './records.ts';
@@ -61,7 +63,6 @@ const enterCompany = async (): Promise<void> => {
   await box('Regra 3').getByLabel('O que a cláusula diz').selectOption('procurador-com-alcada');
   await box('Regra 3').getByLabel('Alçada por ato').fill('150.000');
   await box('Regra 3').getByLabel('Total por mês').fill('200.000');
-  await verdict(/Paulo Bittencourt/).waitFor();
   await approve(await propose('Contrato social e procuração.'));
 };
 
@@ -87,6 +88,40 @@ const placeAndReviewOrder = async (): Promise<string> => {
   return order;
 };
 
+const openCompany = async (): Promise<void> => {
+  await as('Renata Prado', '/empresas');
+  await page.getByRole('main').getByRole('link', { name: 'Padaria Aurora Ltda', exact: true }).click();
+};
+
+const revokePowerOfAttorney = async (order: string): Promise<void> => {
+  await openCompany();
+  await page.getByRole('button', { name: /^Revogar Procuração/ }).click();
+  await approve(await propose('Notificação de revogação.'));
+  await go(order);
+  await page.getByRole('row', { name: /Paulo Bittencourt.*Revogada em \d\d\/\d\d\/\d{4}/ }).waitFor();
+  expect(await verdict(/Paulo/).count()).toBe(0);
+  expect(await inaccessible()).toEqual([]);
+};
+
+const downloadStatement = async (): Promise<void> => {
+  const today = isoDay(new Date());
+  const lastMonth = new Date(Date.parse(`${today.slice(0, 8)}01`) - 1).toISOString().slice(0, 10);
+  await openCompany();
+  await button('Declaração de poderes').click();
+  await page.getByLabel('Dia', { exact: true }).fill(date(lastMonth));
+  const [statement] = await Promise.all([page.waitForEvent('download'), button('Baixar PDF').click()]);
+  expect(statement.suggestedFilename()).toBe(`poderes-${cnpj}-${lastMonth}.pdf`);
+  const { getDocument } = await import('pdfjs-dist/legacy/build/pdf.mjs');
+  const file = await getDocument({
+    data: new Uint8Array(await readFile(await statement.path())),
+    verbosity: 0,
+  }).promise;
+  const { items } = await (await file.getPage(1)).getTextContent();
+  const text = items.map((item) => ('str' in item ? item.str : '')).join(' ');
+  // The attorney could still sign then.
+  for (const part of [date(lastMonth), 'Paulo Bittencourt']) expect(text).toContain(part);
+};
+
 const recordSignatures = async (): Promise<void> => {
   await button('Registrar assinaturas').click();
   await button('Registrar').click();
@@ -103,10 +138,11 @@ const recordSignatures = async (): Promise<void> => {
 };
 
 export const firstRunTests = (): void => {
-  it('takes a back office from nothing to a signed order, in the portal alone', async () => {
+  it('takes a back office from nothing to a signed order and a statement of powers, in the portal alone', async () => {
     await createArea();
     await enterCompany();
-    await placeAndReviewOrder();
+    await revokePowerOfAttorney(await placeAndReviewOrder());
     await recordSignatures();
+    await downloadStatement();
   }, 240_000);
 };
