@@ -17,6 +17,11 @@ const filesOf = (name: string): string => `**/*.${name}.test.ts`;
 
 const suite = process.env.LASTRO_TEST_SUITE ?? 'everyday';
 const include = separateSuites.includes(suite) ? [filesOf(suite)] : everyday;
+const excludedKinds: Record<string, string[]> = {
+  everyday: separateSuites,
+  unit: [...separateSuites, 'pg', 's3', 'chromium'],
+};
+const excluded = excludedKinds[suite];
 
 // Many tests start the program itself, and the tests are modules too: with their code compiled once, both start sooner.
 process.env.NODE_COMPILE_CACHE = join(import.meta.dirname, 'node_modules/.cache/node');
@@ -32,10 +37,10 @@ class LongestFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     include,
-    exclude: ['**/node_modules/**', ...(suite === 'everyday' ? separateSuites.map(filesOf) : [])],
+    exclude: ['**/node_modules/**', ...(excluded ?? []).map(filesOf)],
     globalSetup: [suite === 'package' ? 'test/package/setup.ts' : 'test/services/run-setup.ts'],
     // Far more than any test needs: the limit is for tests that hang, not for machines that are busy.
-    testTimeout: suite === 'everyday' ? 180_000 : 1_800_000,
+    testTimeout: excluded ? 180_000 : 1_800_000,
     hookTimeout: suite === 'package' ? 1_200_000 : 180_000,
     // The default of one second is too short for a busy machine.
     expect: { poll: { timeout: 60_000 } },
@@ -51,6 +56,11 @@ export default defineConfig({
     // Node runs TypeScript by itself, as it runs the program: a quarter less work than through Vite. No test replaces
     // modules, so none has to be searched for that.
     experimental: { viteModuleRunner: false, nodeLoader: false },
+    coverage: {
+      include: ['src/**/*.ts'],
+      exclude: ['**/*.test.ts', '**/*.d.ts'],
+      reporter: ['text-summary', 'html', 'json', 'json-summary'],
+    },
     reporters: process.env.CI === 'true' ? ['verbose'] : ['default'],
   },
 });
