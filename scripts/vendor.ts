@@ -1,7 +1,7 @@
-// Bundles the libraries that package.json lists under `vendored` into dist/vendor. As ordinary dependencies they would
-// install about 70 MB that Lastro never loads: Azure sign-in for tedious (a package's `overrides` do not apply to its
-// users), and the OpenAPI toolchain of Scalar. DuckDB's API is bundled because its 181 files slow every start; it stays a dependency
-// for its types.
+// Bundles the libraries that package.json lists under `vendored` into dist/vendor, for one of two reasons:
+// - As ordinary dependencies, tedious and Scalar would install about 70 MB that Lastro never loads: Azure sign-in
+//   (a package's `overrides` do not apply to its users), and an OpenAPI toolchain.
+// - The others consist of about 370 small files, which slow every start. They stay dependencies for their types.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build, type Plugin } from 'rolldown';
@@ -62,6 +62,8 @@ export const vendorLibraries = async (files: readonly string[], vendor: string):
     platform: 'node',
     external: [bindings],
     plugins: [entries],
+    // zod declares that it has no side effects, but sets its English messages in one.
+    treeshake: false,
     output: { dir: vendor, format: 'esm' },
   });
   const packages = output

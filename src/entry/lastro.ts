@@ -4,7 +4,6 @@ import { enableCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { findHome } from '../platform/cli/home-dir.ts';
 import { serveCommands, warmArgument } from '../platform/jobs/warm-process.ts';
-import { runCommandLine } from './command-line.ts';
 
 /**
  * Enables Node's compile cache (stripped types and bytecode) in LASTRO_HOME. This saves half the CPU of a
@@ -20,6 +19,8 @@ const setUpCompileCache = (home: string): void => {
 };
 
 setUpCompileCache(findHome(process.env));
+// Imported only now, because static imports are compiled before the cache is enabled.
+const { runCommandLine } = await import('./command-line.ts');
 const args = process.argv.slice(2);
 process.exitCode =
   args[0] === warmArgument && process.connected

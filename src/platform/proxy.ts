@@ -1,6 +1,3 @@
-import { setGlobalProxyFromEnv } from 'node:http';
-import { Agent } from 'node:https';
-
 // The outbound proxy of the bank's network, from the conventional HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
 // Clients that open their own connections get it from here; undici clients use `egress.ts`.
 
@@ -16,7 +13,9 @@ const proxyEnv = ({ env } = process) => ({
 /** Makes `fetch` and Node's own requests use the proxy, if one is set. Call it before the first request. */
 export const useProxy = (): void => {
   const settings = proxyEnv();
-  if (settings.http_proxy || settings.https_proxy) setGlobalProxyFromEnv(settings);
+  // An `import` of node:http would also load Node's whole fetch implementation, at every start.
+  if (settings.http_proxy || settings.https_proxy)
+    process.getBuiltinModule('node:http').setGlobalProxyFromEnv(settings);
 };
 
 type AwsTimeouts = { connectionTimeout?: number; requestTimeout?: number; socketTimeout?: number };
@@ -31,7 +30,11 @@ const defaultTimeouts: AwsTimeouts = { connectionTimeout: 5_000, socketTimeout: 
 export const awsRequests = (timeouts: AwsTimeouts = defaultTimeouts) => ({
   throwOnRequestTimeout: true,
   ...timeouts,
-  httpsAgent: new Agent({ keepAlive: true, maxSockets: 50, proxyEnv: proxyEnv() }),
+  httpsAgent: new (process.getBuiltinModule('node:https').Agent)({
+    keepAlive: true,
+    maxSockets: 50,
+    proxyEnv: proxyEnv(),
+  }),
 });
 
 /**

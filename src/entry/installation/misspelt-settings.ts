@@ -24,6 +24,13 @@ export const editDistance = (one: string, other: string): number => {
   return at(one.length, other.length);
 };
 
+/** The characters of `one` that `other` lacks. Each needs an edit, so this is a cheap lower bound of the distance. */
+const foreignLetters = (one: string, other: string): number => {
+  let count = 0;
+  for (let at = 0; at < one.length; at++) if (!other.includes(one.charAt(at))) count++;
+  return count;
+};
+
 const nearestSetting = (variable: string): string | undefined => {
   const name = variable.toUpperCase();
   const exact = [name, name.replace(prefix, '')].find((each) => Object.hasOwn(settings, each));
@@ -31,7 +38,7 @@ const nearestSetting = (variable: string): string | undefined => {
   // Two edits turn a short name into an unrelated one, such as REDIS_URL into REDIS_USR.
   const limit = name.startsWith(prefix) || name.length > 12 ? 2 : 1;
   const [nearest] = Object.keys(settings)
-    .filter((known) => Math.abs(known.length - name.length) <= limit)
+    .filter((known) => Math.abs(known.length - name.length) <= limit && foreignLetters(name, known) <= limit)
     .map((known) => ({ known, distance: editDistance(name, known) }))
     .sort((one, next) => one.distance - next.distance);
   return nearest && nearest.distance <= limit ? nearest.known : undefined;
