@@ -1,6 +1,7 @@
 import { parseTableName } from '../../src/lake/iceberg/catalog.ts';
 import { lakeFormationFilters } from '../../src/lake/policies/engine-rules.ts';
-import { policyOf, readPolicies } from '../../src/lake/policies/policies.ts';
+import { readPolicies } from '../../src/lake/policies/policies.ts';
+import { ownPolicy } from '../../src/lake/policies/table-policy.ts';
 import { deployment } from './deployment.ts';
 
 /** A data cells filter of Lake Formation. */
@@ -38,8 +39,8 @@ export const declaredFilters = async ({
     ({ TableData }) => TableData,
   );
   const isForEveryone = ({ DatabaseName, TableName }: Filter): boolean => {
-    const { area, onlyAreas } = policyOf(policies, `${DatabaseName}.${TableName}`);
-    return area === undefined && !onlyAreas;
+    const { area, readers } = ownPolicy(policies, `${DatabaseName}.${TableName}`);
+    return area === undefined && readers === 'lake';
   };
   return {
     filters,
