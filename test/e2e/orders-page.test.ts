@@ -1,0 +1,42 @@
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { promisify } from 'node:util';
+import { describe, expect, it } from 'vitest';
+
+const read = (path: string): Promise<string> => readFile(new URL(`../../${path}`, import.meta.url), 'utf8');
+
+type Schema = { anyOf?: { $ref?: string }[]; properties?: Record<string, { enum?: string[] }> };
+
+describe('docs/orders.md', () => {
+  it('waits until the order is completed, although a slow partner lets the verdict come first', async () => {
+    const lines = (await read('docs/orders.md'))
+      .split('\n')
+      .filter((line) => /^(field\(\)|until) /.test(line));
+    const statuses = ['processing', 'completed'];
+    const server = createServer((_, response) =>
+      response.end(JSON.stringify({ status: statuses.shift(), verdict: 'quorum' })),
+    ).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const API = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const options = { env: { ...process.env, API, AUTH: 'Authorization: Bearer token' }, timeout: 60_000 };
+    await promisify(execFile)('bash', ['-c', lines.join('\n')], options).finally(() => server.close());
+    expect(statuses).toEqual([]);
+  });
+
+  it('names exactly the messages that have no orderKey', async () => {
+    const schemas: Record<string, Schema> = JSON.parse(await read('surface/current/openapi.json')).components
+      .schemas;
+    const types = (schemas['Message']?.anyOf ?? []).flatMap(({ $ref = '' }) => {
+      const { properties = {} } = schemas[$ref.split('/').at(-1) ?? ''] ?? {};
+      return (properties['type']?.enum ?? []).map((type) => ({ type, hasKey: 'orderKey' in properties }));
+    });
+    const [, sentence = ''] = /`metadata`; (.*) do not\./.exec(await read('docs/orders.md')) ?? [];
+    const named = [...sentence.matchAll(/`([\w.]+)\*?`/g)].map(([, prefix = '']) => prefix);
+    expect(types.filter(({ hasKey }) => !hasKey)).not.toEqual([]);
+    for (const { type, hasKey } of types)
+      expect([type, hasKey]).toEqual([type, !named.some((prefix) => type.startsWith(prefix))]);
+  });
+});
