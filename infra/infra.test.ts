@@ -47,6 +47,7 @@ describe('task roles', () => {
     const absent = [
       'sources',
       'source_keys',
+      'config_keys',
       'streams',
       'stream_keys',
       'kafka_clusters',
@@ -60,6 +61,23 @@ describe('task roles', () => {
           .filter(({ on }) => !absent.includes(on))
           .map(({ sid, actions }) => [sid, actions]),
       );
+  });
+
+  it('lets the API and the workers read the configuration folder of their region', () => {
+    for (const name of ['api', 'worker']) {
+      assert.equal(
+        environmentOf('LastroDesk', name)['LASTRO_CONFIG'],
+        's3://bank-config-sa-east-1/lastro/v1',
+      );
+      assert.equal(
+        statementsOf(`${name}taskTaskRole`).find(({ Sid }) => Sid === 'ConfigObjects')?.Resource,
+        'arn:aws:s3:::bank-config-sa-east-1/lastro/v1/*',
+      );
+    }
+    assert.equal(
+      environmentOf('StandbyLastroDesk', 'api')['LASTRO_CONFIG'],
+      's3://bank-config-us-east-1/lastro/v1',
+    );
   });
 
   it('gives no task role a statement on all resources', () => {

@@ -67,6 +67,13 @@ export type Installation = Place & {
   /** The issuer gives each person only the scopes that they may have. */
   readonly issuerFiltersScopes?: boolean;
   readonly partnersUrl: string;
+  /**
+   * The configuration folder (docs/production.md) by region, in a bucket of that region, with the bucket's KMS key if it
+   * has one. Give each version its own prefix: changing it replaces the tasks.
+   */
+  readonly configFolders?: Readonly<
+    Record<string, { readonly bucket: string; readonly prefix: string; readonly keyArn?: string }>
+  >;
   /** Keys of the secret `lastro/settings`, besides those from `lastro secrets new`. */
   readonly secretSettings: readonly string[];
   /** Other settings (docs/configuration.md). Those in `description/settings.ts` override them. */
@@ -138,6 +145,10 @@ export const installation: Installation = {
   callers: ['10.0.0.0/8'],
   issuer: 'https://id.bank.example',
   partnersUrl: 'https://partners.bank.example',
+  configFolders: {
+    'sa-east-1': { bucket: 'bank-config-sa-east-1', prefix: 'lastro/v1' },
+    'us-east-1': { bucket: 'bank-config-us-east-1', prefix: 'lastro/v1' },
+  },
   secretSettings: ['PARTNERS_TOKEN', 'SMTP_URL'],
   // `block` blocks an address that sends invalid tokens for an hour.
   settings: { ALERT_ACTIONS: 'redrive,retry,block' },

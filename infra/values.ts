@@ -9,6 +9,29 @@ import { workgroup } from './sql.ts';
 /** The name of the ECS cluster. */
 export const clusterName = 'lastro';
 
+type ConfigArns = Pick<Arns, 'config' | 'config_objects' | 'config_keys'>;
+
+/** This region's configuration folder. @throws Error if only other regions have one */
+const configFolderOf = ({
+  configFolders,
+  region,
+}: Pick<Here, 'configFolders' | 'region'>): { url: string; arns: ConfigArns } => {
+  if (!configFolders) return { url: '', arns: { config: [], config_objects: [], config_keys: [] } };
+  const folder = configFolders[region];
+  if (!folder) throw new Error(`configFolders has no entry for ${region}`);
+  const { bucket, prefix, keyArn } = folder;
+  if (!/^[\w.-]+(\/[\w.-]+)*$/.test(prefix))
+    throw new Error(`configFolders: expected a prefix such as lastro/v7, found "${prefix}"`);
+  return {
+    url: `s3://${bucket}/${prefix}`,
+    arns: {
+      config: [`arn:aws:s3:::${bucket}`],
+      config_objects: [`arn:aws:s3:::${bucket}/${prefix}/*`],
+      config_keys: keyArn ? [keyArn] : [],
+    },
+  };
+};
+
 /** The values of the description's placeholders. Only the desk's stack has an IP set. */
 export const valuesOf = (data: Data, here: Here, blockedArn = ''): Values => ({
   region: here.region,
@@ -26,6 +49,7 @@ export const valuesOf = (data: Data, here: Here, blockedArn = ''): Values => ({
   oidc_identity: here.identity ?? '',
   oidc_filters_scopes: here.issuerFiltersScopes ? 'true' : '',
   partners_url: here.partnersUrl,
+  config_url: configFolderOf(here).url,
   backup_keep_days: String(deployment.database.backup_keep_days),
   replica_bucket: here.peer ? storeBucket(here.account, here.peer) : '',
   replica_region: here.peer ?? '',
@@ -42,7 +66,7 @@ const streamsIn = (settings: Here['settings']): { region: string; stream: string
 export const arnsOf = (
   stack: Stack,
   { store, orders, messages, database, key }: Data,
-  { account, region, peer, settings }: Here,
+  { account, region, peer, settings, configFolders }: Here,
   { blockedArn, workspaceArn }: { blockedArn: string; workspaceArn: string },
 ): Arns => ({
   store: [store.bucketArn],
@@ -51,6 +75,7 @@ export const arnsOf = (
   // Only the Terraform module takes the bank's own buckets.
   sources: [],
   source_keys: [],
+  ...configFolderOf({ configFolders, region }).arns,
   orders: [orders.tableArn],
   glue: [`arn:${stack.partition}:glue:${region}:${account}`],
   workgroup: [stack.formatArn({ service: 'athena', resource: 'workgroup', resourceName: workgroup })],

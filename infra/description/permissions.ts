@@ -7,6 +7,9 @@ export const arnKinds = {
   replicas: "The buckets of OBJECT_STORE_REPLICAS: the other region's store.",
   lease: 'The bucket of REGION_LEASE.',
   sources: 'Buckets that consolidations and pipelines only read.',
+  config: 'The bucket of LASTRO_CONFIG.',
+  config_objects: 'The objects below its prefix.',
+  config_keys: 'Its KMS key.',
   orders: 'The DynamoDB table of LASTRO_ORDERS_TABLE.',
   glue: 'The common start of Glue ARNs: arn:PARTITION:glue:REGION:ACCOUNT.',
   workgroup: 'The Athena workgroup.',
@@ -51,6 +54,9 @@ const targets = {
   LeaseObjects: { on: 'lease', suffixes: ['/region/*'] },
   Sources: { on: 'sources' },
   SourceObjects: { on: 'sources', suffixes: ['/*'] },
+  Config: { on: 'config' },
+  ConfigObjects: { on: 'config_objects' },
+  ConfigKeys: { on: 'config_keys' },
   Orders: { on: 'orders', suffixes: ['', '/index/*'] },
   Catalog: { on: 'glue', suffixes: [':catalog', ':database/*', ':table/*/*'] },
   Workgroup: { on: 'workgroup' },
@@ -155,6 +161,8 @@ const everyProcess: readonly Needs[] = [
   { Store: ['s3:ListBucket'] },
   { StoreObjects: ['s3:AbortMultipartUpload'] },
   { Lease: ['s3:ListBucket'], LeaseObjects: ['s3:GetObject', 's3:PutObject', 's3:DeleteObject'] },
+  // Read-only, because the folder holds code and access policies.
+  { Config: ['s3:ListBucket'], ConfigObjects: ['s3:GetObject'], ConfigKeys: ['kms:Decrypt'] },
   // IAM database authentication, for `passwordfrom=aws-iam` in DATABASE_URL.
   { Database: ['rds-db:connect'] },
   { Keys: ['kms:Decrypt', 'kms:GenerateDataKey'] },

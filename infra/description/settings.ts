@@ -17,6 +17,7 @@ export const placeholders = {
   oidc_identity: 'The YAML text that maps roles to scopes and areas (docs/identity.md).',
   oidc_filters_scopes: '"true" if the issuer gives each person only the scopes that they may have.',
   partners_url: 'The base URL of the partner systems.',
+  config_url: 'The S3 URL of the configuration folder (docs/production.md).',
   backup_keep_days: "The retention of the cluster's backups.",
   replica_bucket: "The name of the other region's store bucket.",
   replica_region: 'The other region.',
@@ -76,6 +77,7 @@ export const environment = settingsOf({
   // The alert actions `restart`, `scale` and `block` use these settings, if ALERT_ACTIONS allows them.
   ALERT_ECS_SERVICES: `${slot('cluster')}/{service}`,
   ALERT_WAF_IP_SET: slot('blocked_ip_set_arn'),
+  LASTRO_CONFIG: slot('config_url'),
   LASTRO_HOME: '/var/lib/lastro',
   LASTRO_HOST: '0.0.0.0',
   LASTRO_PORT: String(ports.api),

@@ -21,6 +21,10 @@ locals {
     metrics_workspace = aws_prometheus_workspace.this[*].arn
     metrics_log       = [aws_cloudwatch_log_group.metrics.arn]
 
+    config         = [for folder in var.config_folder[*] : "arn:${local.partition}:s3:::${folder.bucket}"]
+    config_objects = [for folder in var.config_folder[*] : "arn:${local.partition}:s3:::${folder.bucket}/${folder.prefix}/*"]
+    config_keys    = flatten([for folder in var.config_folder[*] : folder.key_arn[*]])
+
     kafka_clusters     = var.msk_clusters[*].arn
     kafka_read_topics  = flatten([for cluster in var.msk_clusters : formatlist("%s/%s", replace(cluster.arn, ":cluster/", ":topic/"), cluster.read_topics)])
     kafka_write_topics = flatten([for cluster in var.msk_clusters : formatlist("%s/%s", replace(cluster.arn, ":cluster/", ":topic/"), cluster.write_topics)])

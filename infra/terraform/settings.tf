@@ -17,6 +17,7 @@ locals {
     },
     { for text in var.oidc_identity[*] : "oidc_identity" => text },
     { for url in var.partners_url[*] : "partners_url" => url },
+    { for folder in var.config_folder[*] : "config_url" => "s3://${folder.bucket}/${folder.prefix}" },
     { for workgroup in aws_athena_workgroup.this : "workgroup" => workgroup.name },
     { for set in aws_wafv2_ip_set.blocked : "blocked_ip_set_arn" => set.arn },
     [for regions in var.multi_region[*] : {

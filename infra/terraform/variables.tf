@@ -74,6 +74,17 @@ variable "partners_url" {
   default     = null
 }
 
+variable "config_folder" {
+  description = "The configuration folder in a bucket of yours in this region (`LASTRO_CONFIG`), with the bucket's KMS key if it has one. Tasks may only read it. Give each version its own prefix: changing it replaces the tasks."
+  type        = object({ bucket = string, prefix = string, key_arn = optional(string) })
+  default     = null
+
+  validation {
+    condition     = alltrue([for folder in var.config_folder[*] : can(regex("^[a-z0-9.-]+$", folder.bucket)) && can(regex("^[\\w.-]+(/[\\w.-]+)*$", folder.prefix))])
+    error_message = "Expected a bucket's name, and a prefix such as lastro/v7 without a slash at either end."
+  }
+}
+
 variable "settings" {
   description = "Further Lastro settings that are not secret. The roles may read the Kinesis streams that `LASTRO_STREAMS` names."
   type        = map(string)

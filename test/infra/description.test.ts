@@ -102,6 +102,7 @@ describe('deployment settings', () => {
     oidc_identity: 'roles:\n  "$&": {}\n',
     oidc_filters_scopes: 'false',
     partners_url: 'https://partners.bank.example',
+    config_url: 's3://bank-config/lastro/v7',
     backup_keep_days: '35',
     replica_bucket: 'replica',
     replica_region: 'us-east-1',
@@ -116,6 +117,7 @@ describe('deployment settings', () => {
     const config = parseConfig(environment);
     expect(config).toMatchObject({
       BACKUP_KEEP_DAYS: 35,
+      LASTRO_CONFIG: 's3://bank-config/lastro/v7',
       OBJECT_STORE_REPLICAS: ['s3://replica?region=us-east-1'],
       REGION_LEASE: 's3://lease?region=us-west-2',
     });

@@ -58,7 +58,7 @@ run "new_installation" {
   }
 
   assert {
-    condition     = length(setintersection(keys(output.environment), ["REGION_LEASE", "OBJECT_STORE_REPLICAS", "PARTNERS_URL"])) == 0
+    condition     = length(setintersection(keys(output.environment), ["REGION_LEASE", "OBJECT_STORE_REPLICAS", "PARTNERS_URL", "LASTRO_CONFIG"])) == 0
     error_message = "A setting without a value must be left out."
   }
 
@@ -287,11 +287,39 @@ run "invalid_input" {
   expect_failures = [var.caller_cidrs, var.settings, var.source_buckets, var.existing_key, var.lake_sharing]
 }
 
+run "config_folder_with_wildcard" {
+  command = plan
+
+  variables {
+    config_folder = { bucket = "bank-config", prefix = "*" }
+  }
+
+  expect_failures = [var.config_folder]
+}
+
 run "installed_without_autoscaling" {
   variables {
     services_running = false
     features         = { autoscaling = false }
     msk_clusters     = [{ arn = "arn:aws:kafka:sa-east-1:111122223333:cluster/bank/1-a", read_topics = ["cards"] }]
+    config_folder    = { bucket = "bank-config", prefix = "lastro/v7", key_arn = "arn:aws:kms:sa-east-1:111122223333:key/config" }
+  }
+
+  assert {
+    condition     = alltrue([for name in ["api", "worker", "command"] : local.tasks[name].environment.LASTRO_CONFIG == "s3://bank-config/lastro/v7"])
+    error_message = "The API, the workers and commands must get the configuration folder."
+  }
+
+  assert {
+    condition = alltrue([
+      for statements in values(local.task_statements) :
+      [for each in statements : "${join(",", each.Action)} ${join(",", each.Resource)}" if startswith(each.Sid, "Config")] == [
+        "s3:ListBucket arn:aws:s3:::bank-config",
+        "s3:GetObject arn:aws:s3:::bank-config/lastro/v7/*",
+        "kms:Decrypt arn:aws:kms:sa-east-1:111122223333:key/config",
+      ]
+    ])
+    error_message = "Every task must be able to read the folder, and none to change it."
   }
 
   assert {
