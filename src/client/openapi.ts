@@ -82,6 +82,7 @@ export type CreatedOrder = {
 export type NewOrder = {
   areaId: string;
   contractId?: string;
+  contract?: { sha256: string; length: number };
   platform: string;
   signatureMethod: string;
   power: string;
@@ -393,6 +394,7 @@ export type Order = {
   signing: Signing | null;
   remindable: boolean;
   metadata: Record<string, unknown>;
+  contract?: { sha256: string; length: number };
   certificate: string | null;
   parties: OrderParty[];
   evidence: { partner: string; receivedAt: string; sha256: string }[];
@@ -1035,6 +1037,7 @@ export type NewOrders = {
   orders: {
     areaId: string;
     contractId?: string;
+    contract?: { sha256: string; length: number };
     platform: string;
     signatureMethod: string;
     power: string;

@@ -5,10 +5,18 @@ import { consorcioRoutes } from '../consorcio/http.ts';
 import { insightRoutes } from '../insights/http.ts';
 import { lakeRoutes } from '../lake/http.ts';
 import { mandateRoutes } from '../mandates/http.ts';
+import { usesStoredRecords } from '../mandates/mandates.ts';
 import { migrationRoutes } from '../migrate/http.ts';
 import { modelRoutes } from '../models/http.ts';
 import { orderRoutes } from '../orders/http.ts';
-import { liveOrders, openOrdersOf, paperRoutes, reviewRoutes } from '../orders/orders.ts';
+import {
+  liveOrders,
+  openOrdersOf,
+  paperRoutes,
+  reviewRoutes,
+  signatureCheckRoutes,
+  signedDocumentRoutes,
+} from '../orders/orders.ts';
 import { liveRoutes } from '../platform/http/live.ts';
 import { objectRoutes } from '../platform/http/objects.ts';
 import { type PortalSettings, portalRoutes } from '../platform/http/portal.ts';
@@ -22,6 +30,7 @@ import { addressOf } from '../platform/postgres/pool.ts';
 import { requireSetting } from '../platform/real-systems.ts';
 import { watchDocumentSigner } from '../platform/security/document-signer.ts';
 import { loadSigningKeys, publicJwks, signingKeysFile } from '../platform/security/signing-keys.ts';
+import { openPdfChecker } from '../platform/signed-pdf/check-pdf.ts';
 import { quorumRoutes } from '../quorum/http.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
@@ -119,6 +128,15 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
     })(app);
     await reviewRoutes({ ...parts.orders, decisions, store })(app);
     await paperRoutes({ ...parts.orders, decisions, store })(app);
+    const signing = {
+      ...parts.orders,
+      decisions,
+      store,
+      keys: parts.keys,
+      checkPdf: openPdfChecker(config, clock),
+    };
+    await signedDocumentRoutes(signing)(app);
+    await signatureCheckRoutes({ ...signing, usesStoredPowers: usesStoredRecords(config, 'powers') })(app);
     if (parts.links) await objectRoutes({ store, keys: parts.links, isWithdrawn: parts.isWithdrawn })(app);
     await consorcioRoutes({ base: consorcio, clock: parts.clock })(app);
     await quorumRoutes({ jwks, decisions })(app);

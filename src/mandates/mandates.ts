@@ -1,7 +1,9 @@
 // Entry point of the mandates module: the exports that other modules may use.
 
-export { requireStaff } from './changes/access.ts';
+export { requireCompany, requireStaff } from './changes/access.ts';
+export { parseOption } from './commands/options.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
+export { amount as amountSchema, centsOf, cnpj as cnpjSchema } from './model/fields.ts';
 export { withPrecedence } from './model/precedence.ts';
 export { readAreaNames } from './records/reference-routes.ts';
 export { guardUnconfirmed } from './restore/guard.ts';
@@ -13,12 +15,13 @@ export {
   type MandateProvenance,
   readProvenance,
 } from './source/citations.ts';
+export { listPowerKeys, readPowersAsKnown } from './source/powers-as-known.ts';
 export { isOnlyFromMandates } from './source/responses.ts';
-export { withMandates } from './source/sources.ts';
+export { usesStoredRecords, withMandates } from './source/sources.ts';
 export { approveCeiling, listOpenCeilings } from './store/answer-ceilings.ts';
 export { type EarlierAnswer, readEarlierAnswers, storeAnswers } from './store/answers.ts';
 export { readCompanyAsKnown } from './store/as-known.ts';
-export { downloadName, listDocuments, putContent } from './store/documents.ts';
+export { type DocumentFacts, downloadName, listDocuments, putContent } from './store/documents.ts';
 export { isOrBranchOfSql, withRepresented } from './store/history.ts';
 export { readRecords } from './store/records.ts';
 export { readStandingActs } from './store/standing-acts.ts';

@@ -12,7 +12,9 @@ export type ConflictReason =
   | 'on_hold'
   | 'nobody_to_notify'
   | 'notifications_disabled'
-  | 'notified_recently';
+  | 'notified_recently'
+  | 'other_contract'
+  | 'signing_started';
 
 /** A `conflict` problem with its machine-readable reason. */
 export const conflict = (reason: ConflictReason, detail: string): Problem =>

@@ -26,6 +26,9 @@ import type { createdOrderSchema } from './view/schema.ts';
 import type { OrderView } from './view/view.ts';
 
 export { resumeWaiting } from './assembly/assembly.ts';
+export { checkAuthority } from './authority/authority.ts';
+export { signatureCheckRoutes } from './authority/routes.ts';
+export type { Authority } from './authority/schema.ts';
 export { openOrdersOf } from './changes/affected.ts';
 export type { OrdersDeps } from './dependencies.ts';
 export {
@@ -39,6 +42,7 @@ export { personIds, personIdsFromKeys } from './person-ids.ts';
 export { releaseLostUses } from './restore/limit-uses.ts';
 export { replayOrders } from './restore/replay.ts';
 export { reviewRoutes } from './review/routes.ts';
+export { signedDocumentRoutes } from './signed-document/routes.ts';
 export { paperRoutes } from './signing/papers.ts';
 export { countViews, findOrders } from './view/find-orders.ts';
 export { liveOrders } from './view/live.ts';

@@ -26,6 +26,7 @@
       erased: documento nome referencia motivo_recusa
       plain: envelope_id pessoa_id papel_sha256
     papeis_assinados: { order: envelope_id, erased: nome enviado_por, plain: envelope_id hash_sha256 tipo_midia }
+    documentos_assinados: { order: envelope_id, erased: verificacao confirmado_por, plain: envelope_id hash_sha256 }
     outras_decisoes:
       order: envelope_id
       erased: documentos entrada saida

@@ -70,6 +70,12 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
       return { at, text: 'As assinaturas completam o quórum' };
     case 'paper_attached':
       return { at, text: `${who} anexou o papel assinado` };
+    case 'contract_attached':
+      return { at, text: `${who} anexou o contrato` };
+    case 'document_received':
+      return { at, text: `${who} enviou um PDF assinado` };
+    case 'document_confirmed':
+      return { at, text: `${who} confirmou que o PDF é o contrato da ordem` };
     case 'reminded':
       return { at, text: `${who} pediu um aviso` };
     default:

@@ -50,6 +50,10 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       about: 'decide, explain, lint and verify quorum cases',
       load: async (subcommand) => (await import('../../quorum/cli.ts')).loadCommands(subcommand),
     },
+    signatures: {
+      about: 'check who signed a PDF, and whether they could bind a company',
+      load: () => import('./signatures.ts'),
+    },
     partner: { about: 'create and check partner adapters', load: () => import('../../partners/cli.ts') },
     report: {
       about: 'create reports of current and archived orders',

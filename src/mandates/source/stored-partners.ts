@@ -56,8 +56,8 @@ export const storedReferenceData = async ({ db, clock }: SourceDeps): Promise<Pa
 export const storedPowers = async (
   { db, clock, asOf }: SourceDeps,
   { company, power }: { company: string; power: string },
+  read = (cnpj: string) => readRecord(db, 'companies', cnpj, asOf),
 ): Promise<PartnerResult<CompanyPowers> | null> => {
-  const read = (cnpj: string) => readRecord(db, 'companies', cnpj, asOf);
   const own = await readOwnOrHeadOffice(company, read);
   if (!own) return null;
   const holdings = await readHoldings(own, read);

@@ -67,6 +67,7 @@ const writeFacts = (sheet: Sheet, { order, domains, area }: DecisionDocument): v
     ['Requisitante', [requester.name, numberOf(requester)].filter(Boolean).join(', ')],
     ['Ato', nameIn(domains.powers, order.power) + amount],
     ['Contrato', order.contractId],
+    ['Arquivo', order.contract ? `SHA-256 ${order.contract.sha256}, ${order.contract.length} bytes` : null],
     ['Área', area],
     [
       'Signatários',

@@ -66,6 +66,15 @@ const signing = z.strictObject({
     ),
 });
 
+/** Identifies the unsigned file of an order's contract. */
+export const contractSchema = z.strictObject({
+  sha256: z
+    .string()
+    .overwrite((given) => given.toLowerCase())
+    .regex(/^[0-9a-f]{64}$/, 'expected a SHA-256: 64 hexadecimal digits'),
+  length: z.int().min(1).describe('The size of the file in bytes.'),
+});
+
 /**
  * The body of `POST /v1/orders`. Punctuation is stripped from CPFs and CNPJs. People in `signing` are
  * identified by CPF.
@@ -73,6 +82,11 @@ const signing = z.strictObject({
 export const orderRequestSchema = z.strictObject({
   areaId: key,
   contractId: text(64).optional(),
+  contract: contractSchema
+    .optional()
+    .describe(
+      'The PDF to be signed. A signed document must be this file plus signatures. It cannot be changed.',
+    ),
   platform: key,
   signatureMethod: key,
   power: key,

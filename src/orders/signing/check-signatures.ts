@@ -26,6 +26,8 @@ export type ReportedSignature = {
   rejection: RejectionReason | null;
   at: Date;
   facts: Sources<OrderFacts>;
+  /** If `signedAt` is only claimed: when the signature was received, and the facts then. */
+  receipt?: { at: Date; facts: OrderFacts };
 };
 
 const nameIn = ({ parties }: OrderFacts, document: string): string | null =>
@@ -42,20 +44,24 @@ export const readSignatures = async (
   history: SourceHistory,
 ): Promise<ReportedSignature[]> => {
   // The signing platform's clock may differ a little from ours.
-  const { rows } = await deps.db.query<Omit<ReportedSignature, 'facts'>>(
+  const { rows } = await deps.db.query<Omit<ReportedSignature, 'facts'> & { receivedAt: Date | null }>(
     `SELECT pessoa_id AS person, documento AS document, nome AS name, assinada_em AS "signedAt", motivo_recusa AS rejection,
-       greatest(least(assinada_em, informada_em), e.decidido_em) AS at
+       greatest(least(assinada_em, informada_em), e.decidido_em) AS at, recebida_em AS "receivedAt"
      FROM assinaturas JOIN envelopes e USING (envelope_id) WHERE envelope_id = $1 ORDER BY assinada_em, pessoa_id`,
     [history.order.orderKey],
   );
   const signatures: ReportedSignature[] = [];
   const readers = new Map<number, ReturnType<typeof factsAt>>();
-  for (const row of rows) {
-    const factsFor = readers.get(row.at.getTime()) ?? factsAt(deps, history, row.at);
-    readers.set(row.at.getTime(), factsFor);
-    const facts = await factsFor(row.document);
+  const factsOf = (signer: string, at: Date): Promise<Sources<OrderFacts>> => {
+    const factsFor = readers.get(at.getTime()) ?? factsAt(deps, history, at);
+    readers.set(at.getTime(), factsFor);
+    return factsFor(signer);
+  };
+  for (const { receivedAt, ...row } of rows) {
+    const facts = await factsOf(row.document, row.at);
     const name = row.name ?? nameIn(facts.earlier, row.document);
-    signatures.push({ ...row, name, facts });
+    const receipt = receivedAt && { at: receivedAt, facts: (await factsOf(row.document, receivedAt)).later };
+    signatures.push({ ...row, name, facts, ...(receipt && { receipt }) });
   }
   return signatures;
 };
@@ -120,6 +126,31 @@ const pastReadings = (deps: CheckDeps, db: Db, decide: Decide, { signing, loaded
     last.set(facts, { key, readings });
     return readings;
   };
+};
+
+type PastReadings = Sources<Reading[]> & { atReceipt: Reading[] };
+
+/** The parties' readings for each signature. `atReceipt` equals `later` unless the signing time is only claimed. */
+const readingsOfSignatures = async (
+  deps: CheckDeps,
+  db: Db,
+  decide: Decide,
+  checked: Checked,
+): Promise<PastReadings[]> => {
+  const read = pastReadings(deps, db, decide, checked);
+  const past: PastReadings[] = [];
+  for (const { facts, at, receipt } of checked.signatures) {
+    const later = await read(facts.later, at);
+    past.push({
+      earlier: await read(facts.earlier, at),
+      later,
+      current: await read(facts.current, at),
+      listed: await read(facts.listed, at),
+      // Receipts are not in the order of the signatures, so they cannot share the cache.
+      atReceipt: receipt ? await pastReadings(deps, db, decide, checked)(receipt.facts, receipt.at) : later,
+    });
+  }
+  return past;
 };
 
 type Recorded = {
@@ -195,15 +226,7 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
       throw new Error(`the engine rejected an input of order ${orderKey} that it previously accepted`);
     return decided.output;
   };
-  const read = pastReadings(deps, db, decide, checked);
-  const past: Sources<Reading[]>[] = [];
-  for (const { facts, at: then } of signatures)
-    past.push({
-      earlier: await read(facts.earlier, then),
-      later: await read(facts.later, then),
-      current: await read(facts.current, then),
-      listed: await read(facts.listed, then),
-    });
+  const past = await readingsOfSignatures(deps, db, decide, checked);
   const recorded = await readDecisions(db, orderKey);
   const answerTo = (party: number, signature: ReportedSignature): boolean | undefined => {
     const fact = factOf(orderKey, signature);
@@ -220,13 +243,13 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
     const own = recorded.filter((one) => one.party === index);
     const known = new Set([...new Set(own.flatMap(({ documents }) => documents))].map(deps.idOf));
     const judged = signatures.map((signature, n) => {
-      const reading = (which: keyof Sources<unknown>) => past[n]?.[which][index] as Reading;
+      const reading = (which: keyof PastReadings) => past[n]?.[which][index] as Reading;
       // Past its `stableUntil`, a decision's data no longer describes the party.
       const end = own.findLast(({ decidedAt }) => decidedAt <= signature.at)?.stableUntil;
       const earlier = reading(end && end <= signature.at ? 'later' : 'earlier');
       const readings = {
         earlier,
-        later: reading('later'),
+        later: reading('atReceipt'),
         current: reading('current'),
         listed: reading('listed'),
       };

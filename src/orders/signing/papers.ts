@@ -2,6 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import {
   checkDocument,
+  type DocumentFacts,
   documentExample,
   documentResponse,
   documentSchema,
@@ -17,7 +18,7 @@ import {
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import type { Routes } from '../../platform/http/server.ts';
-import { type Db, transaction } from '../../platform/postgres/pool.ts';
+import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { actorOf, readerOf } from '../callers.ts';
@@ -27,7 +28,7 @@ import { orderKeyParams } from '../view/schema.ts';
 import { recordEvent } from './close.ts';
 import { assertAwaiting, readSigning } from './state.ts';
 
-type PaperDeps = DecidingDeps & { store: Store };
+export type PaperDeps = DecidingDeps & { store: Store };
 
 const maxPapers = 50;
 
@@ -37,15 +38,16 @@ const paperSchema = z.object({
 });
 type Paper = z.output<typeof paperSchema>;
 
-const listPapers = async (db: Db, orderKey: string): Promise<Paper[]> => {
+/** An order's files, oldest first. Besides scans, they include its contract and digitally signed PDFs. */
+export const listPapers = async (db: Db, orderKey: string, { scansOnly = false } = {}): Promise<Paper[]> => {
   const { rows } = await db.query<Omit<Paper, 'uploadedAt'> & { uploadedAt: Date }>(
     `SELECT hash_sha256 AS sha256, p.nome AS name, tipo_midia AS "mediaType", tamanho AS size,
        coalesce(u.nome, enviado_por) AS "uploadedBy", false AS "byClient", enviado_em AS "uploadedAt",
        ARRAY(SELECT DISTINCT pessoa_id FROM assinaturas a
              WHERE a.envelope_id = p.envelope_id AND a.papel_sha256 = p.hash_sha256) AS signers
      FROM papeis_assinados p LEFT JOIN usuarios_portal u ON u.usuario_id = p.enviado_por
-     WHERE envelope_id = $1 ORDER BY enviado_em, hash_sha256`,
-    [orderKey],
+     WHERE envelope_id = $1 AND (digitalizado OR NOT $2) ORDER BY enviado_em, hash_sha256`,
+    [orderKey, scansOnly],
   );
   return rows.map((row) => ({ ...row, name: downloadName(row), uploadedAt: row.uploadedAt.toISOString() }));
 };
@@ -61,10 +63,34 @@ const openOrder = async (deps: PaperDeps, request: FastifyRequest, orderKey: str
   return { orderKey, areaId, ...actorOf(reader) };
 };
 
+export type OpenedOrder = Awaited<ReturnType<typeof openOrder>>;
+
+/**
+ * Adds a file to a locked order, after `putContent`. Returns false if the order already has it.
+ * @throws Problem `conflict` if the order has too many files
+ */
+export const insertPaper = async (
+  tx: Tx,
+  orderKey: string,
+  file: DocumentFacts & { isScan: boolean; author: string; at: Date },
+): Promise<boolean> => {
+  const { rowCount } = await tx.query(
+    `INSERT INTO papeis_assinados AS p (envelope_id, hash_sha256, nome, tipo_midia, tamanho, enviado_por, enviado_em, digitalizado)
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
+     ON CONFLICT (envelope_id, hash_sha256) DO UPDATE SET digitalizado = true WHERE $8 AND NOT p.digitalizado`,
+    [orderKey, file.sha256, file.name, file.mediaType, file.size, file.author, file.at, file.isScan],
+  );
+  if ((await listPapers(tx, orderKey)).length > maxPapers)
+    throw new Problem('conflict', `The order already has ${maxPapers} papers, which is the limit.`);
+  // An earlier release does not know this table, and would act on the mark after a rollback.
+  await tx.query('DELETE FROM documentos_a_remover WHERE hash_sha256 = $1', [file.sha256]);
+  return rowCount === 1;
+};
+
 /** Stores a paper of an order that awaits signatures or is signed. The same content again changes nothing. */
 const storePaper = async (
   deps: PaperDeps,
-  { orderKey, author, requestId }: Awaited<ReturnType<typeof openOrder>>,
+  { orderKey, author, requestId }: OpenedOrder,
   name: string,
   body: unknown,
 ): Promise<Paper> => {
@@ -74,17 +100,9 @@ const storePaper = async (
     const order = await readSigning(tx, orderKey, { lock: true });
     if (order?.state !== 'signed') assertAwaiting(order);
     const at = deps.clock();
-    const { rowCount } = await tx.query(
-      `INSERT INTO papeis_assinados (envelope_id, hash_sha256, nome, tipo_midia, tamanho, enviado_por, enviado_em)
-       VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT DO NOTHING`,
-      [orderKey, sha256, file.name, file.mediaType, file.size, author, at],
-    );
-    if ((await listPapers(tx, orderKey)).length > maxPapers)
-      throw new Problem('conflict', `The order already has ${maxPapers} papers, which is the limit.`);
-    // An earlier release does not know this table, and would act on the mark after a rollback.
-    await tx.query('DELETE FROM documentos_a_remover WHERE hash_sha256 = $1', [sha256]);
+    const isNew = await insertPaper(tx, orderKey, { ...file, sha256, isScan: true, author, at });
     const event = { type: 'paper_attached', action: 'order.paper', at, detail: { sha256 } };
-    if (rowCount) await recordEvent(tx, order, { ...event, author, requestId });
+    if (isNew) await recordEvent(tx, order, { ...event, author, requestId });
     return (await findPaper(tx, orderKey, sha256)) as Paper;
   });
 };
@@ -130,7 +148,7 @@ export const paperRoutes =
       }),
       async (request) => {
         const { orderKey } = await openOrder(deps, request, request.params.orderKey);
-        return { items: await listPapers(deps.db, orderKey) };
+        return { items: await listPapers(deps.db, orderKey, { scansOnly: true }) };
       },
     );
     addDownload(app, deps);
@@ -144,7 +162,7 @@ const addDownload = (app: Parameters<Routes>[0], deps: PaperDeps): void => {
       response: { 200: documentResponse },
       problems,
       operationId: 'getSignedPaper',
-      summary: 'Download a signed paper',
+      summary: "Download an order's signed paper, signed PDF or contract",
     }),
     async (request, reply) => {
       const { orderKey, areaId, author, requestId } = await openOrder(deps, request, request.params.orderKey);

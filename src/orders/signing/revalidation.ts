@@ -74,7 +74,9 @@ const gather = async (
 };
 
 const missingPartner = ({ facts, signatures }: Gathered): PartnerName | undefined =>
-  [facts, ...signatures.flatMap((one) => Object.values(one.facts))].flatMap(({ missing }) => missing)[0];
+  [facts, ...signatures.flatMap((one) => [...Object.values(one.facts), one.receipt?.facts ?? facts])].flatMap(
+    ({ missing }) => missing,
+  )[0];
 
 /** A change or a signature that cannot be checked is retried, and an open order is on hold meanwhile. */
 const awaitSource = async (

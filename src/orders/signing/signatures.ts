@@ -6,17 +6,18 @@ import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
+import type { Actor } from '../model.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 import { recordEvent } from './close.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
 import { revalidate } from './revalidation.ts';
-import { assertAwaiting, readSigning } from './state.ts';
+import { assertAwaiting, readSigning, type SigningRow } from './state.ts';
 
 const maxSignatures = 500;
 
 /** How far the signing platform's clock may be off. */
-const clockSkewMs = 5 * 60_000;
+export const clockSkewMs = 5 * 60_000;
 
 /** The body of `POST /v1/orders/{orderKey}/signatures`. */
 export const signatureReportSchema = z.strictObject({
@@ -42,7 +43,10 @@ export const signatureReportSchema = z.strictObject({
     .max(maxSignatures),
 });
 
-type Report = z.output<typeof signatureReportSchema>;
+/** `receivedAt` marks a `signedAt` that is only the signer's claim: the signature is judged at both instants. */
+type Report = {
+  signatures: (z.output<typeof signatureReportSchema>['signatures'][number] & { receivedAt?: Date })[];
+};
 
 const invalid = (violations: FieldViolation[]): Problem =>
   new Problem('validation-failed', 'No signature was stored; see violations.', { violations });
@@ -88,10 +92,10 @@ const insertSignatures = async (
 ): Promise<number> => {
   const { rows } = await tx.query<{ added: number; before: number }>(
     `WITH nova AS (
-       INSERT INTO assinaturas (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa, papel_sha256, nome)
-       SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed', s.paper,
+       INSERT INTO assinaturas (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa, papel_sha256, recebida_em, nome)
+       SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed', s.paper, s."receivedAt",
          (SELECT max(nome) FROM participantes q WHERE q.envelope_id = $1 AND q.pessoa_id = s.person)
-       FROM json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text)
+       FROM json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text, "receivedAt" timestamptz)
        ON CONFLICT DO NOTHING RETURNING 1
      )
      SELECT (SELECT count(*)::int FROM nova) AS added,
@@ -119,6 +123,37 @@ const insertSignatures = async (
 };
 
 /**
+ * Stores the signatures of a locked order and schedules their check. Returns whether a check is due, which the caller
+ * starts with `revalidate` after the commit.
+ * @throws Problem `validation-failed`
+ */
+export const recordSignatures = async (
+  deps: CertifyingDeps,
+  tx: Tx,
+  order: SigningRow,
+  report: Report,
+  actor: Actor,
+): Promise<boolean> => {
+  const { orderKey } = order;
+  const at = deps.clock();
+  checkInstants(report, order.createdAt, at);
+  await checkPapers(tx, orderKey, report);
+  const count = await insertSignatures(deps, tx, orderKey, report);
+  // A repeated report finishes the check of one that was interrupted.
+  if (count === 0) return order.markedAt !== null;
+  await recordEvent(tx, order, {
+    type: 'signatures_reported',
+    action: 'order.signatures',
+    at,
+    detail: { count },
+    ...actor,
+  });
+  await tx.query('UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = $1', [orderKey]);
+  await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
+  return true;
+};
+
+/**
  * Records who signed and when, and checks against the source whether they had the power. A signature that was
  * reported before is ignored, so a report can be repeated. A signed order still accepts further signatures.
  * @throws Problem `not-found`; `validation-failed`; `conflict` if the order has no quorum, is withdrawn or has expired
@@ -134,22 +169,7 @@ export const reportSignatures = async (
   const needsCheck = await transaction(deps.db, async (tx) => {
     const order = await readSigning(tx, orderKey, { lock: true });
     if (order?.state !== 'signed') assertAwaiting(order);
-    const at = deps.clock();
-    checkInstants(report, order.createdAt, at);
-    await checkPapers(tx, orderKey, report);
-    const count = await insertSignatures(deps, tx, orderKey, report);
-    // A repeated report finishes the check of one that was interrupted.
-    if (count === 0) return order.markedAt !== null;
-    await recordEvent(tx, order, {
-      type: 'signatures_reported',
-      action: 'order.signatures',
-      at,
-      detail: { count },
-      ...actor,
-    });
-    await tx.query('UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = $1', [orderKey]);
-    await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
-    return true;
+    return recordSignatures(deps, tx, order, report, actor);
   });
   if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
   return getOrder(deps, reader, orderKey);

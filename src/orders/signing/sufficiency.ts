@@ -128,18 +128,23 @@ const judgeSignature = async (
   return rank(before) > rank(after) === answer ? before : after;
 };
 
+/** The input in which only these people, and companies through them, are available to sign. */
+export const restrictedTo = (input: QuorumInput, available: ReadonlySet<string>): QuorumInput => ({
+  ...input,
+  people: input.people.map((person) =>
+    person.company || available.has(person.id)
+      ? person
+      : { ...person, reservations: [{ kind: 'suspended' }] },
+  ),
+});
+
 /** Returns the sets of people who would complete the signatures, among the latest decision's signers. */
 const completionsOf = async (
   decide: Decide,
   { reading, signers }: PartyNow,
   signed: string[],
 ): Promise<string[][]> => {
-  const people = reading.input.people.map((person) =>
-    person.company || signed.includes(person.id) || signers.has(person.id)
-      ? person
-      : { ...person, reservations: [{ kind: 'suspended' as const }] },
-  );
-  const output = await decide({ ...reading.input, people, signed });
+  const output = await decide({ ...restrictedTo(reading.input, new Set([...signed, ...signers])), signed });
   return output.verdict === 'quorum' ? (output.signed?.completions ?? []) : [];
 };
 

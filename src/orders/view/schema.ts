@@ -169,6 +169,10 @@ const order = orderSummary.extend({
   signing: signingSchema.nullable().describe('null unless the status is `completed`.'),
   remindable: z.boolean().describe('Whether `remind` has anybody to notify.'),
   metadata: z.record(z.string(), z.unknown()),
+  contract: z
+    .object({ sha256: z.string(), length: z.int() })
+    .optional()
+    .describe('The PDF to be signed, if the order names one.'),
   certificate: z.string().nullable(),
   parties: z.array(partySchema),
   evidence: z

@@ -102,6 +102,7 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> 
     presentation: presentOrder(order, row.parametros, orderWordings[voice.language]),
     remindable: row.parametros.notifyParticipants && remindedPeople(order).length > 0,
     metadata: row.pedido.metadata,
+    ...(row.pedido.contract && { contract: row.pedido.contract }),
     certificate: row.partes[decidingParty(row.partes.map(({ verdict }) => verdict))]?.certificate ?? null,
     evidence: row.evidencias.map((kept) => ({ ...kept, receivedAt: inUtc(kept.receivedAt) })),
     notifications: row.notificacoes.map((sent) => ({

@@ -39,6 +39,8 @@ export type NewOrderState = {
   readonly power: string;
   readonly amount: string;
   readonly contractId: string;
+  /** The PDF to be signed. */
+  readonly contract?: { readonly name: string; readonly sha256: string; readonly length: number } | undefined;
   readonly requestedBy: string;
   readonly callbackUrl: string;
   readonly requester: PartyState;
@@ -252,6 +254,7 @@ export const orderBody = (
     requester: partyOf(state.requester),
     guarantors: state.guarantors.map(partyOf),
     contractId: text(state.contractId),
+    contract: state.contract && { sha256: state.contract.sha256, length: state.contract.length },
     requestedBy: text(plainDocument(state.requestedBy)),
     callbackUrl: text(state.callbackUrl),
     ...(declaresSigning(state, standards) ? declared(state, made) : {}),

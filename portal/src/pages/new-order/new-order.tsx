@@ -11,6 +11,7 @@ import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { useDraft } from '../../session/drafts.ts';
 import { useClauses } from './clause.tsx';
+import { useContractFile } from './contract-file.tsx';
 import { DeclaredSigning } from './declared.tsx';
 import {
   ActFields,
@@ -51,7 +52,8 @@ export const NewOrderPage = () => {
   }, []);
   const isDeclared = declaresSigning(filled, standards.data);
   const clauses = useClauses(filled, isDeclared);
-  const simulation = useSimulation(filled, standards.data, clauses.made, draft);
+  const contract = useContractFile(filled.contract, change);
+  const simulation = useSimulation(filled, standards.data, clauses.made, draft, contract.upload);
   const fields = { state: filled, standards: standards.data, change, field: fieldsOf(filled, change) };
   return (
     <Form send={simulation.create.run}>
@@ -75,6 +77,7 @@ export const NewOrderPage = () => {
           <Part title="Assinatura">
             <SignatureFields {...fields} />
           </Part>
+          {contract.field}
           {standards.data && standards.data.guarantors.max > 0 && (
             <Guarantors {...fields} parties={simulation.result?.parties ?? []} />
           )}

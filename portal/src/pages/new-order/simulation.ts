@@ -55,6 +55,7 @@ export const useSimulation = (
   standards: AreaStandards | undefined,
   made: GeneratedRules | undefined,
   { keyOf, forget }: Pick<ReturnType<typeof useDraft>, 'keyOf' | 'forget'>,
+  onCreated: (orderKey: string) => Promise<void>,
 ): Simulated => {
   const { call } = useDesk();
   const queries = useQueryClient();
@@ -94,6 +95,7 @@ export const useSimulation = (
       call('POST /v1/orders', { body, idempotencyKey: keyOf(body) }),
     );
     forget();
+    await onCreated(placed.orderKey);
     // The area list may have been fetched before the server knew this area's name.
     void queries.invalidateQueries({ queryKey: ['GET /v1/areas'] });
     await navigate({ to: '/ordens/$orderKey', params: { orderKey: placed.orderKey } });

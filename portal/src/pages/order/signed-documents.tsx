@@ -1,0 +1,186 @@
+import { Button } from '@mantine/core';
+import { useState } from 'react';
+import type { Order, SignedDocument } from '../../../../src/client/openapi.ts';
+import type { ApiProblem } from '../../api/problem.ts';
+import { shortInstant, size } from '../../format.ts';
+import { useChange } from '../../parts/action.ts';
+import { useApiQuery } from '../../parts/api-query.ts';
+import { Dialog } from '../../parts/dialog.tsx';
+import { Notice } from '../../parts/notice.tsx';
+import { ProblemNotice } from '../../parts/problem-notice.tsx';
+import { Section } from '../../parts/section.tsx';
+import { PdfDrop } from '../../parts/signed-pdf/pdf-drop.tsx';
+import { PdfSigners } from '../../parts/signed-pdf/pdf-signers.tsx';
+import { useDesk } from '../../session/session.tsx';
+
+const address = ({ orderKey }: Order, sha256: string): string => `/v1/orders/${orderKey}/papers/${sha256}`;
+
+const isSignable = ({ signingState }: Order): boolean =>
+  signingState === 'awaiting_signatures' || signingState === 'signed';
+
+/** An order's contract and its digitally signed PDFs, with the drop zone that reports their signatures. */
+export const SignedDocuments = ({ order }: { order: Order }) => {
+  const { call, may, person } = useDesk();
+  const path = { orderKey: order.orderKey };
+  const isStaff = !person.clients?.some((client) => client !== '*');
+  const { data, error, refetch } = useApiQuery('GET /v1/orders/{orderKey}/signed-documents', {
+    path,
+    when: isStaff,
+  });
+  const upload = useChange(async (file: File) => {
+    await call('POST /v1/orders/{orderKey}/signed-document', {
+      path,
+      query: { name: file.name },
+      body: file,
+    });
+  });
+  const mayDrop = may('orders:write') && isSignable(order);
+  if (!isStaff || !(mayDrop || order.contract || data?.items.length)) return null;
+  const mayAttach =
+    may('orders:write') &&
+    data?.contract === null &&
+    (order.contract !== undefined || (data.items.length === 0 && order.signing?.signatures.length === 0));
+  return (
+    <Section title="Contrato e assinaturas digitais">
+      <div className="pdf-stack">
+        {order.contract && (
+          <div>
+            {data?.contract ? (
+              <a href={address(order, order.contract.sha256)} download>
+                {data.contract.name}
+              </a>
+            ) : (
+              'Contrato indicado na ordem'
+            )}{' '}
+            <small>{size(order.contract.length)} · para assinar</small>
+            <p className="faint">
+              SHA-256 <code>{order.contract.sha256}</code>
+            </p>
+          </div>
+        )}
+        {mayAttach && <AttachContract order={order} />}
+        {error && <ProblemNotice problem={error} retry={refetch} />}
+        <div role="status" className="pdf-stack" hidden={!data?.items.length}>
+          {data?.items.map((item) => (
+            <Received key={item.sha256} order={order} item={item} />
+          ))}
+        </div>
+        {mayDrop && (
+          <PdfDrop label="PDF assinado" action="Enviar PDF assinado" busy={upload.busy} onFile={upload.run}>
+            Arraste para cá o PDF assinado com ICP-Brasil ou gov.br.
+          </PdfDrop>
+        )}
+        {upload.problem && <Refusal problem={upload.problem} />}
+      </div>
+    </Section>
+  );
+};
+
+const Refusal = ({ problem }: { problem: ApiProblem }) =>
+  problem.reason === 'other_contract' ? (
+    <Notice tone="bad" title="Este PDF não é o contrato desta ordem">
+      <p>Nada foi guardado. Use o arquivo indicado na ordem, sem alterá-lo nem salvá-lo de novo.</p>
+    </Notice>
+  ) : (
+    <ProblemNotice problem={problem} />
+  );
+
+/** Takes the unsigned contract. Folded, so that a signed PDF is not dropped here by mistake. */
+const AttachContract = ({ order: { orderKey, contract } }: { order: Order }) => {
+  const { call } = useDesk();
+  const attach = useChange(async (file: File) => {
+    await call('POST /v1/orders/{orderKey}/contract', {
+      path: { orderKey },
+      query: { name: file.name },
+      body: file,
+    });
+  });
+  return (
+    <details className="fold plain">
+      <summary>
+        {contract ? 'Guardar o arquivo do contrato' : 'Indicar o contrato, antes das assinaturas'}
+      </summary>
+      <div className="pdf-stack">
+        <PdfDrop
+          label="Contrato sem assinaturas"
+          action="Enviar contrato"
+          busy={attach.busy}
+          onFile={attach.run}
+        >
+          Arraste para cá o PDF ainda sem assinaturas. Ele não poderá ser trocado.
+        </PdfDrop>
+        {attach.problem && <Refusal problem={attach.problem} />}
+      </div>
+    </details>
+  );
+};
+
+const Received = ({ order, item }: { order: Order; item: SignedDocument }) => {
+  const match = {
+    matches: 'confere com o contrato',
+    confirmed: `conferido por ${item.confirmedBy}`,
+    unconfirmed: null,
+  }[item.match];
+  return (
+    <div className="pdf-stack">
+      <div>
+        <a href={address(order, item.sha256)} download>
+          {item.name}
+        </a>{' '}
+        <small>{[item.uploadedBy, shortInstant(item.receivedAt), match].filter(Boolean).join(' · ')}</small>
+        <PdfSigners check={item.check} standings={item.standings} />
+      </div>
+      {item.standings.includes('awaits_confirmation') && isSignable(order) && (
+        <Confirmation order={order} item={item} />
+      )}
+    </div>
+  );
+};
+
+const Confirmation = ({ order, item }: { order: Order; item: SignedDocument }) => {
+  const { call, may, person } = useDesk();
+  const [isAsking, setAsking] = useState(false);
+  const confirm = useChange(async () => {
+    await call('POST /v1/orders/{orderKey}/signed-documents/{sha256}/confirm', {
+      path: { orderKey: order.orderKey, sha256: item.sha256 },
+    });
+  });
+  const mayConfirm = may('orders:review') && order.createdBy.id !== person.id;
+  const close = (): void => setAsking(false);
+  return (
+    <Notice tone="warn" title="Falta conferir se este é o contrato da ordem">
+      <p>
+        Não foi possível comparar o arquivo com o contrato.{' '}
+        {mayConfirm ? 'Abra-o e confira.' : 'Quem revisa ordens, e não criou esta, precisa conferi-lo.'}
+      </p>
+      {mayConfirm && (
+        <Button variant="default" size="xs" onClick={() => setAsking(true)}>
+          Confirmar o documento
+        </Button>
+      )}
+      {isAsking && (
+        <Dialog
+          opened
+          onClose={close}
+          title={`${item.name} é o contrato desta ordem?`}
+          actions={
+            <>
+              <Button variant="default" onClick={close} disabled={confirm.busy} data-autofocus>
+                Voltar
+              </Button>
+              <Button onClick={() => void confirm.run()} loading={confirm.busy}>
+                É o contrato
+              </Button>
+            </>
+          }
+        >
+          <p>
+            Confira no arquivo as partes, o ato e o valor. As assinaturas válidas passam a contar, e a
+            confirmação fica registrada em seu nome. Não é possível desfazer.
+          </p>
+          {confirm.problem && <ProblemNotice problem={confirm.problem} />}
+        </Dialog>
+      )}
+    </Notice>
+  );
+};

@@ -1,0 +1,72 @@
+import { Button, FileButton } from '@mantine/core';
+import { type DragEvent, type ReactNode, useRef, useState } from 'react';
+import { Notice } from '../notice.tsx';
+import './signed-pdf.css';
+
+const maxBytes = 20 * 1024 * 1024;
+
+/** Checks a file before it is sent: the server would close the connection in the middle of one that is too large. */
+const refusalOf = async ([file, ...others]: readonly File[]): Promise<string | undefined> => {
+  if (!file || others.length > 0) return 'Envie um arquivo de cada vez.';
+  if (file.size > maxBytes) return 'Envie um PDF de até 20 MB.';
+  const head = await file
+    .slice(0, 5)
+    .text()
+    .catch(() => '');
+  return head === '%PDF-' ? undefined : 'Este arquivo não é um PDF.';
+};
+
+/** An area that takes one PDF, dropped on it or chosen with its button. */
+export const PdfDrop = ({
+  label,
+  action,
+  busy,
+  onFile,
+  children,
+}: {
+  /** Names the area for screen readers. */
+  label: string;
+  action: string;
+  busy: boolean;
+  onFile: (file: File) => void;
+  children: ReactNode;
+}) => {
+  const [isOver, setOver] = useState(false);
+  const [refusal, setRefusal] = useState<string>();
+  const reset = useRef<() => void>(null);
+  const take = async (files: readonly File[]): Promise<void> => {
+    const found = await refusalOf(files);
+    setRefusal(found);
+    // Otherwise the browser reports no change when the same file is chosen again.
+    reset.current?.();
+    if (files[0] && !found) onFile(files[0]);
+  };
+  const hover = (over: boolean) => (event: DragEvent) => {
+    event.preventDefault();
+    setOver(over);
+  };
+  return (
+    <>
+      <fieldset
+        aria-label={label}
+        className={isOver ? 'pdf-drop over' : 'pdf-drop'}
+        onDragOver={hover(true)}
+        onDragLeave={hover(false)}
+        onDrop={(event) => {
+          hover(false)(event);
+          if (!busy) void take([...event.dataTransfer.files]);
+        }}
+      >
+        <p className="soft">{children}</p>
+        <FileButton resetRef={reset} accept=".pdf" onChange={(file) => file && void take([file])}>
+          {(props) => (
+            <Button variant="default" size="xs" loading={busy} {...props}>
+              {action}
+            </Button>
+          )}
+        </FileButton>
+      </fieldset>
+      {refusal && <Notice tone="bad" title={refusal} />}
+    </>
+  );
+};

@@ -1,0 +1,41 @@
+import type { SignedDocument } from '../../../../src/client/openapi.ts';
+import { day, time } from '../../format.ts';
+import { caveatWords, type PdfStanding, reasonWords, standingWords } from '../../words/signed-pdf.ts';
+import { Glyph } from '../state.tsx';
+import './signed-pdf.css';
+
+type Check = SignedDocument['check'];
+
+const whenWords = ({ signedAt, timeSource }: Check['signatures'][number]): string | null =>
+  signedAt &&
+  `${day(signedAt)}, ${time(signedAt)}, ${timeSource === 'timestamp' ? 'com carimbo do tempo' : 'hora declarada'}`;
+
+/** The signatures of a PDF, each with whether it counts, and what the check could not establish. */
+export const PdfSigners = ({ check, standings }: { check: Check; standings: readonly PdfStanding[] }) => {
+  const rows = check.signatures.map((signature, place) => ({
+    signature,
+    place,
+    ...standingWords(standings[place] ?? 'unconfirmed', signature),
+  }));
+  return (
+    <div>
+      {rows.length === 0 && <p>{reasonWords(check)}.</p>}
+      <ul className="pdf-signers">
+        {rows.map(({ signature, place, tone, label, text }) => (
+          <li key={place}>
+            <Glyph tone={tone} label={label} />
+            <div>
+              {signature.name ?? 'Signatário sem nome'} <small>{whenWords(signature)}</small>
+              <p className="soft">{text}</p>
+            </div>
+          </li>
+        ))}
+      </ul>
+      {caveatWords(check).map((text) => (
+        <p key={text} className="faint">
+          {text}
+        </p>
+      ))}
+    </div>
+  );
+};

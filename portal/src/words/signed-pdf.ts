@@ -1,0 +1,108 @@
+import type { PdfSignature, SignatureCheck, SignedDocument } from '../../../src/client/openapi.ts';
+import { together } from './decision.ts';
+import type { Tone } from './order-state.ts';
+import { rejectionWords, upperFirst } from './words.ts';
+
+export type PdfStanding =
+  | SignedDocument['standings'][number]
+  | NonNullable<SignatureCheck['signers']>[number]['standing'];
+
+const reasons: Record<PdfSignature['code'], string> = {
+  valid: 'a assinatura é válida',
+  not_pdf: 'o arquivo não é um PDF',
+  unsigned: 'o PDF não tem assinatura digital',
+  bad_byte_range: 'a assinatura não cobre o documento inteiro',
+  altered: 'o conteúdo assinado foi alterado',
+  bad_signature: 'a assinatura não confere com o certificado',
+  revoked: 'o certificado estava revogado',
+  change_forbidden: 'o documento recebeu uma alteração que a assinatura proíbe',
+  unreadable: 'não foi possível ler o arquivo',
+  encrypted: 'o PDF está protegido por senha',
+  limit_exceeded: 'o arquivo passa dos limites da conferência',
+  unsupported: 'o formato da assinatura não é aceito',
+  weak_algorithm: 'a assinatura usa um algoritmo que não é mais seguro',
+  no_trust_store: 'as cadeias de certificação não foram configuradas; avise quem administra o Lastro',
+  untrusted: 'o certificado não vem de uma autoridade reconhecida',
+  wrong_key_usage: 'o certificado não serve para assinar documentos',
+  expired: 'o certificado venceu, e não há carimbo do tempo anterior',
+  not_yet_valid: 'o certificado ainda não valia',
+  revoked_since: 'o certificado foi revogado, e não há carimbo do tempo anterior',
+  revocation_unknown: 'não foi possível saber se o certificado foi revogado',
+  bad_timestamp: 'o carimbo do tempo não confere',
+  changed_after: 'o documento foi alterado depois desta assinatura',
+  covered: 'uma assinatura posterior encobre parte do documento',
+};
+
+export const reasonWords = ({ code }: Pick<PdfSignature, 'code'>): string => upperFirst(reasons[code]);
+
+const exclusions: Record<Exclude<PdfStanding, 'counts' | 'not_valid' | 'awaits_confirmation'>, string> = {
+  ...rejectionWords,
+  not_a_representative: 'não consta como representante',
+  repeated: 'cada pessoa conta uma só vez',
+  company_certificate: 'o certificado de uma empresa não mostra quem o usou',
+  seal: 'um selo não expressa a vontade de uma empresa',
+  no_cpf: 'o certificado não traz um CPF',
+  before_order: 'é anterior à criação da ordem',
+  in_future: 'a hora declarada está no futuro',
+};
+
+/** Says whether a signature counts, and if not, why. */
+export const standingWords = (
+  standing: PdfStanding,
+  { code, status }: PdfSignature,
+): { tone: Tone; label: string; text: string } => {
+  if (standing === 'counts')
+    return { tone: 'good', label: 'Conta', text: 'Assinatura válida, de quem tinha poderes.' };
+  if (standing === 'awaits_confirmation')
+    return { tone: 'warn', label: 'Pendente', text: 'Assinatura válida. Ainda não conta.' };
+  if (standing === 'unconfirmed')
+    return { tone: 'warn', label: 'Pendente', text: `Assinatura válida, mas ${exclusions.unconfirmed}.` };
+  if (standing !== 'not_valid')
+    return { tone: 'off', label: 'Não conta', text: `Não conta: ${exclusions[standing]}.` };
+  return {
+    tone: status === 'invalid' ? 'bad' : 'warn',
+    label: 'Não conta',
+    text: `Não conta: ${reasons[code]}.`,
+  };
+};
+
+/** The check states its caveats in English. Nearly all are about missing revocation lists. */
+export const caveatWords = ({ caveats }: Pick<SignatureCheck, 'caveats'>): string[] => [
+  ...new Set(
+    caveats.map((caveat) =>
+      /revocation|CRL/i.test(caveat)
+        ? 'Ressalva: faltam listas de revogação, e um certificado pode ter sido revogado.'
+        : `Ressalva: ${caveat}`,
+    ),
+  ),
+];
+
+const doubts: Record<NonNullable<SignatureCheck['authorityReason']>, string> = {
+  unknown_company: 'A empresa não está cadastrada.',
+  partner_source: 'Os poderes vêm de outro sistema, que não guarda histórico. Envie o PDF a uma ordem.',
+  unconfirmed_mandate: 'Uma restauração pode ter desfeito uma alteração deste cadastro.',
+  claimed_time:
+    'Os poderes mudaram entre a hora declarada e hoje, e não há carimbo do tempo que prove a data.',
+  needs_review: 'Uma cláusula, ressalva ou aprovação precisa de revisão. Envie o PDF a uma ordem.',
+  period_limit: 'Quem assinou tem alçada por período, que só uma ordem reserva.',
+  platform_or_product: 'O resultado depende da plataforma ou do produto. Envie o PDF a uma ordem.',
+  indeterminate_signature: 'O resultado depende de uma assinatura que não pôde ser validada.',
+};
+
+/** The headline of a check of authority. It is good only if the file is valid too. */
+export const authorityWords = (check: SignatureCheck): { tone: Tone; title: string; details: string[] } => {
+  const { status, authority, authorityReason, missing = [], beforeRecord } = check;
+  const sets = missing.map((people) => together(people.map(({ name }) => name ?? 'um representante')));
+  const details = [
+    authorityReason && doubts[authorityReason],
+    sets.length > 0 && `Falta a assinatura de ${sets.join(', ou de ')}.`,
+    status !== 'valid' && `O documento não pôde ser validado: ${reasons[check.code]}.`,
+    beforeRecord &&
+      'O cadastro é posterior à assinatura: o que não tem data de início foi tomado como já vigente.',
+  ].filter((text) => typeof text === 'string');
+  if (authority === 'insufficient')
+    return { tone: 'bad', title: 'As assinaturas não bastam para este ato', details };
+  return authority === 'sufficient' && status === 'valid'
+    ? { tone: 'good', title: 'Quem assinou podia obrigar a empresa', details }
+    : { tone: 'warn', title: 'Não é possível afirmar que as assinaturas bastam', details };
+};

@@ -1,0 +1,101 @@
+import { readFile, stat } from 'node:fs/promises';
+import type { Authority } from '../../orders/orders.ts';
+import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { openPdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
+import { type CheckedSignature, type PdfCheck, pdfLimits } from '../../platform/signed-pdf/contract.ts';
+import { codeOf } from '../../shared/errors.ts';
+
+type Options = { company?: string; power?: string; amount?: string; json?: boolean };
+
+const readPdf = async (path: string): Promise<Buffer> => {
+  const unreadable = (error: unknown): never => {
+    throw new ExpectedError(`cannot read ${path} (${codeOf(error)})`);
+  };
+  if ((await stat(path).catch(unreadable)).size > pdfLimits.bytes)
+    throw new ExpectedError(`${path}: expected a PDF of at most ${pdfLimits.bytes / 1_048_576} MiB`);
+  return readFile(path).catch(unreadable);
+};
+
+/** Validates the act, and returns its check. The database is opened only if there is an act. */
+const openAuthority = async (context: CliContext, { company, power, amount }: Options) => {
+  if (company === undefined && power === undefined && amount === undefined) return undefined;
+  if (company === undefined || power === undefined || amount === undefined)
+    throw new ExpectedError('expected --company, --power and --amount together');
+  const [mandates, { checkAuthority }, { openDecisions }] = await Promise.all([
+    import('../../mandates/mandates.ts'),
+    import('../../orders/orders.ts'),
+    import('../../quorum/quorum.ts'),
+  ]);
+  const act = {
+    company: mandates.parseOption('--company', mandates.cnpjSchema, company),
+    power,
+    amountCents: mandates.centsOf(mandates.parseOption('--amount', mandates.amountSchema, amount)),
+  };
+  const db = await context.postgres();
+  const powers = await mandates.listPowerKeys(db);
+  if (!powers.includes(power))
+    throw new ExpectedError(`--power: expected one of ${powers.join(', ')}, found ${power}`);
+  const usesStoredPowers = mandates.usesStoredRecords(context.config(), 'powers');
+  return async ({ signatures: signers }: PdfCheck): Promise<Authority> => {
+    const decisions = openDecisions();
+    const question = { ...act, signers, receivedAt: new Date(), client: 'command' };
+    return checkAuthority({ db, decisions, usesStoredPowers }, question).finally(() => decisions.close());
+  };
+};
+
+const holderText = ({ holder, cpf, cnpj }: CheckedSignature): string =>
+  ({
+    person: `CPF ${cpf}`,
+    company: `CNPJ ${cnpj}, a company's certificate, which counts for nobody`,
+    seal: 'a seal, which counts for nobody',
+    unknown: 'no CPF, so it counts for nobody',
+  })[holder];
+
+/** Names come from the file, so they must not move the cursor or start a line of their own. */
+const printable = (line: string): string => line.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, ' ');
+
+const textOf = (check: PdfCheck, authority: Authority | undefined): string =>
+  [
+    `${check.status}: ${check.reason}`,
+    ...check.signatures.flatMap((one, index) => [
+      `${index + 1}. ${one.name ?? 'unknown signer'} (${holderText(one)})`,
+      `   ${one.status}, signed at ${one.signedAt ?? 'an unknown time'} (${one.timeSource})`,
+      ...(one.status === 'valid' ? [] : [`   ${one.reason}`]),
+      ...(authority ? [`   ${authority.signers[index]?.text}`] : []),
+    ]),
+    ...check.caveats.map((caveat) => `caveat: ${caveat}`),
+    ...(authority?.beforeRecord
+      ? [
+          'caveat: The mandate was stored after a signature. Its undated entries are assumed to have held then.',
+        ]
+      : []),
+    ...(authority ? [`authority ${authority.authority}: ${authority.authorityText}`] : []),
+  ]
+    .map(printable)
+    .join('\n');
+
+/** Adds `lastro signatures`. */
+export const register: RegisterCommands = (program, context) => {
+  program
+    .command('signatures')
+    .description('check who signed a PDF, and whether they could bind a company')
+    .command('check')
+    .description(
+      'check a signed PDF; exits with 0 only if it is valid and, if asked, the authority is sufficient',
+    )
+    .argument('<file>', 'the signed PDF')
+    .option('--company <cnpj>', "also check the signers' authority under this company's stored mandate")
+    .option('--power <key>', 'the act, such as sign_credit_contract')
+    .option('--amount <reais>', 'the amount of the act, such as 50000.00')
+    .option('--json', 'print the result as the API returns it')
+    .action(async (file: string, options: Options) => {
+      const bytes = await readPdf(file);
+      const authorityOf = await openAuthority(context, options);
+      const check = await openPdfChecker(context.config())(bytes);
+      const authority = await authorityOf?.(check);
+      await writeOutput(context, options.json, { ...check, ...authority }, textOf(check, authority));
+      if (check.status !== 'valid' || (authority && authority.authority !== 'sufficient'))
+        process.exitCode = 1;
+    });
+};

@@ -1,0 +1,47 @@
+import type { Pool } from 'pg';
+import type { CompanyPowers, PersonContact } from '../../partners/partners.ts';
+import { awaitsReconciliation } from '../../platform/journal/state.ts';
+import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
+import { listUnconfirmed } from '../restore/unconfirmed.ts';
+import { readCompanyAsKnown } from '../store/as-known.ts';
+import { readContacts } from './people.ts';
+import { catalogInForce, storedPowers } from './stored-partners.ts';
+
+export type KnownPowers = {
+  powers: CompanyPowers;
+  /** Death and incapacity of the representatives, as on record at that instant. */
+  contacts: PersonContact[];
+  /** The instant precedes the first version of a record, whose undated entries were assumed to hold already. */
+  isBeforeRecord: boolean;
+  /** A restore may have undone a change to one of the records that were read. */
+  isUnconfirmed: boolean;
+};
+
+/** A stored company's powers at an instant, as known today. Null if the company is not stored. */
+export const readPowersAsKnown = async (
+  db: Pool,
+  { company, power, at }: { company: string; power: string; at: Date },
+): Promise<KnownPowers | null> => {
+  const keys = new Set([company, headOfficeOf(company)]);
+  let isBeforeRecord = false;
+  const read = async (cnpj: string) => {
+    const found = await readCompanyAsKnown(db, cnpj, at, { undated: 'assumed' });
+    keys.add(cnpj);
+    isBeforeRecord ||= found?.isBeforeRecord ?? false;
+    return found;
+  };
+  const answer = await storedPowers({ db, clock: () => at }, { company, power }, read);
+  if (!answer) return null;
+  const documents = answer.value.representatives.flatMap((one) => (one.company ? [] : [one.document]));
+  const isRead = ({ key }: { key: string }): boolean => keys.has(key) || documents.includes(key);
+  return {
+    powers: answer.value,
+    contacts: await readContacts(db, { documents, companies: [company] }, at),
+    isBeforeRecord,
+    isUnconfirmed: (await awaitsReconciliation(db)) || (await listUnconfirmed(db)).some(isRead),
+  };
+};
+
+/** The keys of all powers. A mistyped key would match a rule for all powers, and miss a prohibition. */
+export const listPowerKeys = async (db: Pool): Promise<string[]> =>
+  (await catalogInForce(db)).powers.map(({ key }) => key);

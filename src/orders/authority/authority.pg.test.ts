@@ -1,0 +1,161 @@
+import { readFile } from 'node:fs/promises';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runCommand } from '../../../test/services/command-line.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { register } from '../../mandates/cli.ts';
+import { openDecisions } from '../../quorum/quorum.ts';
+import { checkAuthority, type Signer } from './authority.ts';
+
+let database: TestDatabase;
+const decisions = openDecisions();
+const apply = async (stdin: string): Promise<void> => {
+  await runCommand(register, ['mandates', 'apply', '-'], { pool: database.pool, stdin });
+};
+
+beforeAll(async () => {
+  database = await testDatabase();
+  await apply(await readFile(new URL('../../../examples/mandates/aurora.yaml', import.meta.url), 'utf8'));
+});
+afterAll(async () => {
+  await decisions.close();
+  await database.drop();
+});
+
+const aurora = '11222333000181';
+const [helena, otavio, rita] = ['90000030163', '90000030244', '90000030325'];
+
+const by = (cpf: string | null, change: Partial<Signer> = {}): Signer => ({
+  status: 'valid',
+  cpf,
+  holder: 'person',
+  signedAt: '2025-06-10T13:00:00Z',
+  timeSource: 'claimed',
+  ...change,
+});
+const stamped = { timeSource: 'timestamp' } as const;
+
+const ask = (company: string, reais: number, signers: Signer[], usesStoredPowers = true) =>
+  checkAuthority(
+    { db: database.pool, decisions, usesStoredPowers },
+    {
+      company,
+      power: 'sign_credit_contract',
+      amountCents: Math.round(reais * 100),
+      signers,
+      receivedAt: new Date(),
+      client: 'test',
+    },
+  );
+
+const [ana, bia] = [cpfNumber(1), cpfNumber(2)];
+let companies = 0;
+/** Stores a company in which either of two directors signs, with changes to Ana's entry and to the record. */
+const companyWith = async (anaEntry: object, record: object = {}): Promise<string> => {
+  const cnpj = cnpjNumber(++companies);
+  const people = [
+    { cpf: ana, name: 'Ana Reis', role: 'diretor', from: '2024-01-01', ...anaEntry },
+    { cpf: bia, name: 'Bia Luz', role: 'diretor', from: '2024-01-01' },
+  ];
+  const rules = [{ power: '*', signers: [{ diretor: 1 }] }];
+  await apply(JSON.stringify({ companies: [{ cnpj, name: 'Empresa Ltda', people, rules, ...record }] }));
+  return cnpj;
+};
+
+describe('a company that was entered after the signatures', () => {
+  it('lets one director sign up to the ceiling, and names who is missing above it', async () => {
+    expect(await ask(aurora, 50_000, [by(helena)])).toMatchObject({
+      authority: 'sufficient',
+      beforeRecord: true,
+    });
+    const above = await ask(aurora, 50_000.01, [by(helena)]);
+    expect(above.authority).toBe('insufficient');
+    expect(above.missing.map((set) => set.map(({ cpf }) => cpf)).sort()).toEqual([[otavio], [rita]]);
+    expect(above.authorityText).toContain('Otávio Lins');
+  });
+
+  it('accepts two people, and counts one CPF once', async () => {
+    expect((await ask(aurora, 100_000, [by(rita), by(helena)])).authority).toBe('sufficient');
+    expect(await ask(aurora, 100_000, [by(helena), by(helena)])).toMatchObject({
+      authority: 'insufficient',
+      signers: [{ standing: 'counts' }, { standing: 'repeated' }],
+    });
+  });
+
+  it('counts companies, seals, strangers and invalid signatures for nobody', async () => {
+    const result = await ask(aurora, 100, [
+      by(helena, { holder: 'company' }),
+      by(null, { holder: 'seal' }),
+      by(ana),
+      by(otavio, { status: 'invalid' }),
+    ]);
+    expect(result.authority).toBe('insufficient');
+    expect(result.signers.map(({ standing }) => standing)).toEqual([
+      'company_certificate',
+      'seal',
+      'not_a_representative',
+      'not_valid',
+    ]);
+  });
+});
+
+describe('the time of a signature', () => {
+  it.each([
+    ['has ended since', { until: '2025-12-31' }, 'sufficient'],
+    ['began later', { from: '2025-07-01' }, 'insufficient'],
+  ])('decides with a timestamp, but not when claimed, if the term %s', async (_, term, proven) => {
+    const company = await companyWith(term);
+    expect((await ask(company, 100, [by(ana, stamped)])).authority).toBe(proven);
+    expect(await ask(company, 100, [by(ana)])).toMatchObject({
+      authority: 'undetermined',
+      authorityReason: 'claimed_time',
+    });
+  });
+
+  it('is not taken from the future', async () => {
+    const company = await companyWith({ from: '2098-01-01' });
+    expect((await ask(company, 100, [by(ana, { signedAt: '2098-06-01T00:00:00Z' })])).authority).toBe(
+      'insufficient',
+    );
+  });
+});
+
+describe('what is unknown', () => {
+  it.each([
+    ['needs_review', { reservations: ['Só com o aval do conselho.'] }],
+    ['period_limit', { limits: [{ upTo: '1000.00', per: 'month' }] }],
+  ])('is undetermined for %s, unless another signer is enough', async (authorityReason, entry) => {
+    const company = await companyWith(entry);
+    expect(await ask(company, 100, [by(ana)])).toMatchObject({ authority: 'undetermined', authorityReason });
+    expect((await ask(company, 100, [by(ana), by(bia)])).authority).toBe('sufficient');
+  });
+
+  it('is undetermined if a prohibition depends on the platform', async () => {
+    const rules = [
+      { power: '*', signers: [{ diretor: 1 }] },
+      { power: 'sign_credit_contract', forbid: true, channels: ['bankline'] },
+    ];
+    expect((await ask(await companyWith({}, { rules }), 100, [by(ana)])).authorityReason).toBe(
+      'platform_or_product',
+    );
+  });
+
+  it('is undetermined if an indeterminate signature would complete the others', async () => {
+    const result = await ask(aurora, 100_000, [by(helena), by(otavio, { status: 'indeterminate' })]);
+    expect(result).toMatchObject({ authority: 'undetermined', authorityReason: 'indeterminate_signature' });
+  });
+
+  it('is undetermined without a mandate that can be relied on', async () => {
+    expect((await ask(cnpjNumber(99), 100, [by(ana)])).authorityReason).toBe('unknown_company');
+    expect((await ask(aurora, 100, [by(helena)], false)).authorityReason).toBe('partner_source');
+    const company = await companyWith({});
+    await database.pool.query(
+      `INSERT INTO unconfirmed_mandates (tipo, chave, hash_sha256, changed_at) VALUES ('companies', $1, '', now())`,
+      [company],
+    );
+    expect(await ask(company, 100, [by(ana)])).toMatchObject({
+      authority: 'undetermined',
+      authorityReason: 'unconfirmed_mandate',
+    });
+  });
+});

@@ -1,0 +1,214 @@
+import { randomBytes } from 'node:crypto';
+import type { Pool } from 'pg';
+import { readPowersAsKnown } from '../../mandates/mandates.ts';
+import { withoutAlias } from '../../partners/partners.ts';
+import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
+import type { Decisions } from '../../quorum/quorum.ts';
+import { type PersonIds, personIds } from '../person-ids.ts';
+import { type Reading, statusOf } from '../signing/powers.ts';
+import { checkParty, restrictedTo } from '../signing/sufficiency.ts';
+import {
+  type AskedAct,
+  type Decide,
+  type KnownPowers,
+  readingOf,
+  type Setting,
+  settingsOf,
+  withPeriodLimitsInDoubt,
+} from './readings.ts';
+import { type Authority, type Doubt, doubtWords, type Standing, standingWords } from './schema.ts';
+
+export type AuthorityDeps = {
+  db: Pool;
+  decisions: Pick<Decisions, 'decide'>;
+  /** False if orders take powers from a partner system, so that stored mandates are not the bank's record. */
+  usesStoredPowers: boolean;
+};
+
+/** A signature as the PDF check reports it. */
+export type Signer = Pick<CheckedSignature, 'status' | 'cpf' | 'holder' | 'signedAt' | 'timeSource'>;
+
+/** `client` is the key under which the engine schedules the work. */
+export type AuthorityQuestion = AskedAct & { signers: readonly Signer[]; receivedAt: Date; client: string };
+
+/** Why a signature stands for no person, or null if it does. */
+export const exclusionOf = ({ status, holder, cpf }: Signer) => {
+  if (holder === 'company') return 'company_certificate';
+  if (holder === 'seal') return 'seal';
+  if (status !== 'valid') return 'not_valid';
+  return cpf === null ? 'no_cpf' : null;
+};
+
+/** Mandates that tell more platforms and products apart are left to an order. */
+const maxSettings = 24;
+
+type Timed = { index: number; person: string; at: Date };
+type Outcome = Pick<Authority, 'authority'> & { standings: Map<number, Standing>; completions: string[][] };
+type Judging = {
+  decide: Decide;
+  idOf: PersonIds;
+  question: AuthorityQuestion;
+  /** The powers at each instant that is judged, by its milliseconds. */
+  known: ReadonlyMap<number, KnownPowers>;
+};
+
+/** Applies an order's signature rules to signatures at given instants. */
+const judge = async (
+  { decide, idOf, question, known }: Judging,
+  signatures: readonly Timed[],
+  setting: Setting,
+  adjust = withPeriodLimitsInDoubt,
+): Promise<Outcome> => {
+  const readings = new Map<number, Reading>();
+  for (const time of new Set([question.receivedAt, ...signatures.map(({ at }) => at)].map(Number))) {
+    const { powers, contacts } = known.get(time) as KnownPowers;
+    const facts = { powers: adjust(powers), contacts, at: new Date(time) };
+    readings.set(time, await readingOf({ decide, idOf }, { ...question, ...setting }, facts));
+  }
+  const readingAt = (at: Date): Reading => readings.get(at.getTime()) as Reading;
+  const sorted = signatures.toSorted((one, other) => one.at.getTime() - other.at.getTime());
+  const everybody = new Set([...readings.values()].flatMap(({ input }) => input.people.map(({ id }) => id)));
+  const { completedAt, completions, rejections } = await checkParty(
+    decide,
+    sorted.map(({ person, at }) => {
+      const earlier = readingAt(at);
+      const sources = { earlier, later: earlier, current: earlier, listed: earlier };
+      return { person, signedAt: at, readings: sources, answer: undefined };
+    }),
+    {
+      at: question.receivedAt,
+      reading: readingAt(question.receivedAt),
+      signers: everybody,
+      asked: everybody,
+      isKnown: (person) => everybody.has(person),
+      deadline: null,
+    },
+  );
+  const counted = new Set<string>();
+  const standings = new Map(
+    sorted.map(({ index, person, at }, n): [number, Standing] => {
+      const rejection = rejections[n] as Standing | null;
+      if (rejection)
+        return [index, statusOf(readingAt(at), person) === 'uncertain' ? 'unconfirmed' : rejection];
+      const standing = counted.has(person) ? 'repeated' : 'counts';
+      counted.add(person);
+      return [index, standing];
+    }),
+  );
+  if (completedAt) return { authority: 'sufficient', standings, completions: [] };
+  const signed = new Set(sorted.map(({ person }) => person));
+  for (const { input } of new Set(sorted.map(({ at }) => readingAt(at))))
+    if ((await decide(restrictedTo(input, signed))).verdict === 'undetermined')
+      return { authority: 'undetermined', standings, completions };
+  return { authority: 'insufficient', standings, completions };
+};
+
+/** A claimed time is replaced by the time of receipt if `atReceipt`, and is never later than that. */
+const instantOf = ({ signedAt, timeSource }: Signer, receivedAt: Date, atReceipt: boolean): Date =>
+  signedAt === null || (atReceipt && timeSource !== 'timestamp')
+    ? receivedAt
+    : new Date(Math.min(Date.parse(signedAt), receivedAt.getTime()));
+
+/** Judges the signatures under every reading of what is unknown. The result stands only if all agree. */
+const judgeAll = async (judging: Judging): Promise<Outcome & { doubt: Doubt | null }> => {
+  const { signers, receivedAt } = judging.question;
+  const timed = (atReceipt: boolean, statuses: readonly Signer['status'][] = ['valid']): Timed[] =>
+    signers.flatMap((signer, index) =>
+      statuses.includes(signer.status) && exclusionOf({ ...signer, status: 'valid' }) === null
+        ? [
+            {
+              index,
+              person: judging.idOf(signer.cpf as string),
+              at: instantOf(signer, receivedAt, atReceipt),
+            },
+          ]
+        : [],
+    );
+  const settings = settingsOf([...judging.known.values()]);
+  const usual = settings[0] as Setting;
+  const outcome = await judge(judging, timed(false), usual);
+  const doubted = (doubt: Doubt) => ({ ...outcome, authority: 'undetermined' as const, doubt });
+  if (outcome.authority === 'undetermined') {
+    const unlimited = await judge(judging, timed(false), usual, (powers) => powers);
+    return doubted(unlimited.authority === 'sufficient' ? 'period_limit' : 'needs_review');
+  }
+  if (settings.length > maxSettings) return doubted('platform_or_product');
+  const differs = async (signatures: Timed[], setting: Setting): Promise<boolean> =>
+    (await judge(judging, signatures, setting)).authority !== outcome.authority;
+  for (const setting of settings) {
+    if (setting !== usual && (await differs(timed(false), setting))) return doubted('platform_or_product');
+    if (await differs(timed(true), setting)) return doubted('claimed_time');
+  }
+  const withIndeterminate = timed(false, ['valid', 'indeterminate']);
+  if (outcome.authority === 'insufficient' && (await differs(withIndeterminate, usual)))
+    return doubted('indeterminate_signature');
+  return { ...outcome, doubt: null };
+};
+
+const textOf = (
+  authority: Authority['authority'],
+  doubt: Doubt | null,
+  missing: Authority['missing'],
+): string => {
+  if (doubt) return doubtWords[doubt];
+  if (authority === 'sufficient') return 'The signers could bind the company to this act.';
+  const sets = missing.map((people) => people.map(({ name }) => name ?? 'a representative').join(' and '));
+  return sets.length > 0
+    ? `The signers could not bind the company. Missing: ${sets.join(', or ')}.`
+    : 'The signers could not bind the company, and no further signature would be enough today.';
+};
+
+/**
+ * Whether a document's signers could bind a company to an act, under the stored mandate that was in force when each
+ * of them signed, as known today. It writes nothing and reserves no limit.
+ */
+export const checkAuthority = async (
+  deps: AuthorityDeps,
+  question: AuthorityQuestion,
+): Promise<Authority> => {
+  const { signers, receivedAt, client } = question;
+  const known = new Map<number, KnownPowers>();
+  const result = (
+    { authority, standings }: Pick<Outcome, 'authority' | 'standings'>,
+    doubt: Doubt | null,
+    missing: Authority['missing'] = [],
+  ): Authority => ({
+    authority,
+    authorityReason: doubt,
+    authorityText: textOf(authority, doubt, missing),
+    signers: signers.map((signer, index) => {
+      const standing = exclusionOf(signer) ?? standings.get(index) ?? 'unconfirmed';
+      return { standing, text: standingWords[standing] };
+    }),
+    missing,
+    beforeRecord: [...known.values()].some(({ isBeforeRecord }) => isBeforeRecord),
+  });
+  const unknown = (doubt: Doubt): Authority =>
+    result({ authority: 'undetermined', standings: new Map() }, doubt);
+  if (!deps.usesStoredPowers) return unknown('partner_source');
+  const instants = signers.flatMap((one) => (one.cpf === null ? [] : [instantOf(one, receivedAt, false)]));
+  for (const time of new Set([receivedAt, ...instants].map(Number))) {
+    const powers = await readPowersAsKnown(deps.db, { ...question, at: new Date(time) });
+    if (!powers) return unknown('unknown_company');
+    if (powers.isUnconfirmed) return unknown('unconfirmed_mandate');
+    known.set(time, powers);
+  }
+  const decide: Decide = async (input) => {
+    const decided = await deps.decisions.decide(client, input);
+    if (!decided) throw new Error('the engine rejected an input built from a stored mandate');
+    return decided.output;
+  };
+  // The ids never leave this function, so the installation's key is not needed.
+  const idOf = personIds(randomBytes(32));
+  const { doubt, ...outcome } = await judgeAll({ decide, idOf, question, known });
+  const people = new Map(
+    known
+      .get(receivedAt.getTime())
+      ?.powers.representatives.map(({ document, name }) => [
+        idOf(document),
+        { cpf: withoutAlias(document), name },
+      ]),
+  );
+  const missing = outcome.completions.map((ids) => ids.flatMap((id) => people.get(id) ?? []));
+  return result(outcome, doubt, missing);
+};

@@ -1,0 +1,61 @@
+import { z } from 'zod';
+import { type CheckCode, type PdfCheck, statusOfCode } from '../../platform/signed-pdf/contract.ts';
+
+/** The result of the PDF check, without the comparison with a contract. */
+export type PdfVerdict = Omit<PdfCheck, 'original'>;
+
+const outcome = {
+  status: z.enum(['valid', 'invalid', 'indeterminate']),
+  code: z.enum(Object.keys(statusOfCode) as CheckCode[]),
+  reason: z.string(),
+  caveats: z.array(z.string()).describe('What could not be checked.'),
+};
+
+export const pdfCheckSchema = z.object({
+  ...outcome,
+  signatures: z.array(
+    z
+      .object({
+        ...outcome,
+        holder: z.enum(['person', 'company', 'seal', 'unknown']),
+        cpf: z
+          .string()
+          .nullable()
+          .describe('Only for a person. Established only if the signature is `valid`.'),
+        cnpj: z.string().nullable(),
+        name: z.string().nullable(),
+        signedAt: z.string().nullable().describe('RFC 3339, UTC.'),
+        timeSource: z.enum(['timestamp', 'claimed']),
+        field: z.string(),
+        certificate: z
+          .object({ sha256: z.string(), issuer: z.string().nullable(), expiresAt: z.string() })
+          .nullable(),
+      })
+      .meta({ title: 'PdfSignature' }),
+  ),
+}) satisfies z.ZodType<PdfVerdict>;
+
+const valid = { status: 'valid', code: 'valid', reason: 'The signature is valid.' } as const;
+
+export const pdfCheckExample: PdfVerdict = {
+  ...valid,
+  caveats: [],
+  signatures: [
+    {
+      ...valid,
+      caveats: [],
+      holder: 'person',
+      cpf: '52998224725',
+      cnpj: null,
+      name: 'ANA SOUZA',
+      signedAt: '2026-11-22T17:30:00Z',
+      timeSource: 'claimed',
+      field: 'Signature1',
+      certificate: {
+        sha256: '0123456789abcdef'.repeat(4),
+        issuer: 'AC Exemplo',
+        expiresAt: '2027-05-01T12:00:00Z',
+      },
+    },
+  ],
+};

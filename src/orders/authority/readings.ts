@@ -1,0 +1,81 @@
+import type { readPowersAsKnown } from '../../mandates/mandates.ts';
+import type { CompanyPowers } from '../../partners/partners.ts';
+import type { QuorumInput, QuorumOutput, Reservation } from '../../quorum/contract.ts';
+import { namesIn } from '../../quorum/quorum.ts';
+import { companyInput } from '../assembly/quorum-input.ts';
+import type { OrderTerms } from '../model.ts';
+import type { PersonIds } from '../person-ids.ts';
+import type { Reading } from '../signing/powers.ts';
+
+export type KnownPowers = NonNullable<Awaited<ReturnType<typeof readPowersAsKnown>>>;
+export type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
+
+/** The act that is asked about. */
+export type AskedAct = { company: string; power: string; amountCents: number };
+
+/** A platform and product on which the act may have been signed. A PDF names neither. */
+export type Setting = { platform: string; product: string | null };
+
+/** Not a valid key, so it stands for every platform that no clause names. */
+const otherPlatform = '(other)';
+
+/** Every setting that the mandates tell apart. */
+export const settingsOf = (known: readonly KnownPowers[]): Setting[] => {
+  const named = (key: string): string[] =>
+    namesIn(
+      known.map(({ powers }) => powers),
+      [key],
+    );
+  const products = [null, ...named('products')];
+  return [otherPlatform, ...named('channels')].flatMap((platform) =>
+    products.map((product) => ({ platform, product })),
+  );
+};
+
+type Limitable = { reservations?: readonly Reservation[] | undefined };
+
+const withUnknownUse = <Holder extends Limitable>(holder: Holder): Holder => {
+  const doubts = (holder.reservations ?? []).flatMap((one): Reservation[] => {
+    if (one.kind !== 'period_limit') return [];
+    const { kind: _kind, maxCents: _max, usedCents: _used, period: _period, ...scope } = one;
+    return [{ kind: 'other', ...scope }];
+  });
+  return doubts.length > 0
+    ? { ...holder, reservations: [...(holder.reservations ?? []), ...doubts] }
+    : holder;
+};
+
+/** Acts signed outside orders are not on record, so nobody knows how much of a limit per period was left. */
+export const withPeriodLimitsInDoubt = (powers: CompanyPowers): CompanyPowers => ({
+  ...powers,
+  representatives: powers.representatives.map(withUnknownUse),
+  groups: powers.groups.map((group) => ({ ...group, members: group.members.map(withUnknownUse) })),
+});
+
+/** The retention and notification terms play no part in a decision. */
+const terms = { consultsPowers: true, requiresRegistry: false } as OrderTerms;
+
+/** Decides an act at one instant as an order would, without any reviewer's answer. */
+export const readingOf = async (
+  { decide, idOf }: { decide: Decide; idOf: PersonIds },
+  { company, power, amountCents, platform, product }: AskedAct & Setting,
+  { powers, contacts, at }: Pick<KnownPowers, 'powers' | 'contacts'> & { at: Date },
+): Promise<Reading> => {
+  const requester = { type: 'company', document: company } as const;
+  const input = companyInput(
+    {
+      orderKey: '',
+      request: { platform, power, amountCents, requester, guarantors: [] },
+      terms: { ...terms, product },
+      party: { ...requester, index: 0, role: 'requester' },
+      at,
+      settlements: [],
+      uses: [],
+      idOf,
+    },
+    powers,
+    null,
+    new Map(contacts.map((contact) => [contact.document, contact])),
+  );
+  return { input, output: await decide(input) };
+};

@@ -1,0 +1,91 @@
+import { z } from 'zod';
+import {
+  amountSchema,
+  centsOf,
+  cnpjSchema,
+  listPowerKeys,
+  requireCompany,
+  uploadBody,
+  withUploads,
+} from '../../mandates/mandates.ts';
+import { callerKey } from '../../platform/http/auth.ts';
+import { operationsOf } from '../../platform/http/operation.ts';
+import { Problem } from '../../platform/http/problem.ts';
+import { principalOf, type Routes } from '../../platform/http/server.ts';
+import { recordAudit } from '../../platform/security/audit.ts';
+import type { PdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
+import { areaKey } from '../request/request.ts';
+import { checkPdfUpload } from '../signed-document/contract.ts';
+import { type AuthorityDeps, checkAuthority } from './authority.ts';
+import { pdfCheckExample, pdfCheckSchema } from './check-schema.ts';
+import type { AskedAct } from './readings.ts';
+import { authoritySchema } from './schema.ts';
+
+const query = z.strictObject({
+  company: cnpjSchema
+    .optional()
+    .describe('With `power` and `amount`: also check the authority to bind this CNPJ.'),
+  power: areaKey.optional(),
+  amount: amountSchema.optional(),
+});
+
+const responseSchema = pdfCheckSchema
+  .extend(authoritySchema.partial().shape)
+  .meta({ title: 'SignatureCheck', examples: [pdfCheckExample] });
+
+const invalid = (pointer: string, message: string): Problem =>
+  new Problem('validation-failed', 'The query is not valid; see violations.', {
+    violations: [{ pointer, message }],
+  });
+
+const actOf = ({ company, power, amount }: z.output<typeof query>): AskedAct | undefined => {
+  if (company && power && amount) return { company, power, amountCents: centsOf(amount) };
+  if (company || power || amount)
+    throw invalid('', 'expected company, power and amount together, or none of them');
+  return undefined;
+};
+
+/** The route that checks a PDF without an order. */
+export const signatureCheckRoutes =
+  (deps: AuthorityDeps & { checkPdf: PdfChecker; clock: () => Date }): Routes =>
+  (app) =>
+    withUploads(app, (scope) =>
+      scope.post(
+        '/v1/signatures/check',
+        operationsOf('mandates')(
+          'mandates:read',
+          {
+            querystring: query,
+            ...uploadBody,
+            response: { 200: responseSchema },
+            problems: ['not-found', 'too-much-work'],
+            operationId: 'checkSignatures',
+            summary: 'Check who signed a PDF, and whether they could bind a company',
+            description:
+              'Rely on the document only if `status` is `valid` and `authority` is `sufficient`. The file is not stored. At most 20 MB.',
+          },
+          { serialPerClient: true },
+        ),
+        async (request) => {
+          const principal = principalOf(request);
+          const act = actOf(request.query);
+          if (act) requireCompany(principal, act.company);
+          if (act && !(await listPowerKeys(deps.db)).includes(act.power))
+            throw invalid('/power', `unknown value: ${act.power}`);
+          const { bytes, sha256 } = checkPdfUpload('file', request.body);
+          const [now, caller] = [deps.clock(), callerKey(principal)];
+          const check = await deps.checkPdf(bytes, { caller });
+          if (!act) return check;
+          await recordAudit(deps.db, {
+            at: now,
+            by: principal.subject,
+            action: 'mandate.signatures',
+            resource: act.company,
+            requestId: request.id,
+            detail: { sha256 },
+          });
+          const question = { ...act, signers: check.signatures, receivedAt: now, client: caller };
+          return { ...check, ...(await checkAuthority(deps, question)) };
+        },
+      ),
+    );

@@ -1,0 +1,82 @@
+import { checkDocument, type DocumentFacts, putContent } from '../../mandates/mandates.ts';
+import { Problem } from '../../platform/http/problem.ts';
+import { type Tx, transaction } from '../../platform/postgres/pool.ts';
+import type { PdfVerdict } from '../authority/check-schema.ts';
+import { conflict } from '../conflicts.ts';
+import { recordEvent } from '../signing/close.ts';
+import { insertPaper, type OpenedOrder, type PaperDeps } from '../signing/papers.ts';
+import { clockSkewMs } from '../signing/signatures.ts';
+import { assertAwaiting, readSigning, type SigningRow } from '../signing/state.ts';
+import type { OrderView } from '../view/view.ts';
+import { readContractHash, readVerdicts } from './store.ts';
+
+/** Inspects an upload. @throws Problem `validation-failed` unless it starts like a PDF */
+export const checkPdfUpload = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } => {
+  if (!Buffer.isBuffer(body) || !body.subarray(0, 5).equals(Buffer.from('%PDF-')))
+    throw new Problem('validation-failed', 'The body is not a PDF.', {
+      violations: [{ pointer: '', message: 'expected the bytes of a PDF file' }],
+    });
+  return checkDocument(name, body);
+};
+
+/** A contract that is named once signing has begun could be chosen to fit the signatures. */
+const assertUnsigned = async (tx: Tx, order: SigningRow): Promise<void> => {
+  if (order.isDecided) assertAwaiting(order);
+  if (order.hasSignatures || (await readVerdicts(tx, order.orderKey)).length > 0)
+    throw conflict(
+      'signing_started',
+      'The order has signatures, so its contract can no longer be named. A person must confirm each signed document.',
+    );
+};
+
+/** Whether a person signed before an upload named the contract, which may then have been chosen to fit. */
+export const predatesNaming = ({ signatures }: PdfVerdict, timeline: OrderView['timeline']): boolean => {
+  const naming = timeline.find(({ type, detail }) => type === 'contract_attached' && detail.named === true);
+  if (!naming) return false;
+  const since = Date.parse(naming.at) - clockSkewMs;
+  return signatures.some(
+    ({ cpf, signedAt }) => cpf !== null && (signedAt === null || Date.parse(signedAt) < since),
+  );
+};
+
+/**
+ * Stores the file of an order's contract. If the order names no contract yet, this file becomes it for good.
+ * Sending the same file again changes nothing.
+ * @throws Problem `validation-failed`; `conflict` if the order names another file, or signing has begun
+ */
+export const attachContract = async (
+  deps: PaperDeps,
+  { orderKey, author, requestId }: OpenedOrder,
+  name: string,
+  body: unknown,
+): Promise<void> => {
+  const { bytes, ...file } = checkPdfUpload(name, body);
+  const { sha256, size } = file;
+  await putContent(deps, sha256, bytes);
+  await transaction(deps.db, async (tx) => {
+    const order = await readSigning(tx, orderKey, { lock: true });
+    if (!order) throw new Problem('not-found', `No such order: ${orderKey}.`);
+    const named = await readContractHash(tx, orderKey);
+    if (named !== undefined && named !== sha256)
+      throw conflict(
+        'other_contract',
+        `The order's contract has the SHA-256 ${named}, and this file ${sha256}. For another contract, create another order.`,
+      );
+    if (named === undefined) {
+      await assertUnsigned(tx, order);
+      await tx.query(
+        `UPDATE envelopes SET pedido = jsonb_set(pedido, '{contract}', $2) WHERE envelope_id = $1`,
+        [orderKey, { sha256, length: size }],
+      );
+    }
+    const at = deps.clock();
+    const isNew = await insertPaper(tx, orderKey, { ...file, isScan: false, author, at });
+    const event = {
+      type: 'contract_attached',
+      action: 'order.contract',
+      at,
+      detail: { sha256, named: named === undefined },
+    };
+    if (isNew || named === undefined) await recordEvent(tx, order, { ...event, author, requestId });
+  });
+};

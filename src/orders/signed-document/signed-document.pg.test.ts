@@ -1,0 +1,228 @@
+import { hash } from 'node:crypto';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runCommand } from '../../../test/services/command-line.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
+import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
+import { testAuthority } from '../../../test/services/signing-authority.ts';
+import { register } from '../../entry/commands/signatures.ts';
+import { removeExpiredMandates } from '../../mandates/jobs.ts';
+import { eraseOrders, ordersOfPerson } from '../erasure.ts';
+import type { OrderView } from '../view/view.ts';
+import type { SignedDocument } from './schema.ts';
+
+const authority = testAuthority();
+const [anaCpf, biaCpf] = [cpfNumber(1), cpfNumber(2)];
+const [ana, bia] = [authority.person('ANA REIS', anaCpf), authority.person('BIA LUZ', biaCpf)];
+const contract = contractPdf();
+const named = { sha256: hash('sha256', contract), length: contract.length };
+const signedByBoth = (pdf: Buffer): Buffer => signPdf(signPdf(pdf, ana), bia);
+
+let desk: MandatesDesk;
+let folder: string;
+let trust: string;
+let companies = 0;
+
+const storeCompany = async (cnpj: string, people = [anaCpf, biaCpf]): Promise<string> => {
+  const all = [...people, cpfNumber(3)].map((cpf, n) => ({ cpf, name: `Pessoa ${n}`, role: 'diretor' }));
+  const rules = [{ power: '*', signers: [{ diretor: 2 }] }];
+  await desk.apply({ companies: [{ cnpj, name: 'Empresa Ltda', people: all, rules }] });
+  return cnpj;
+};
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'lastro-signed-'));
+  trust = await authority.writeTrust(folder);
+  desk = await openMandatesDesk({ SIGNATURE_TRUST: trust });
+  await storeCompany(cnpjNumber(0));
+});
+afterAll(async () => {
+  await desk.close();
+  await rm(folder, { recursive: true });
+});
+
+type Answer = OrderView & { signedDocument: SignedDocument; reason?: string };
+
+const newOrder = async (change: object = { contract: named }, cnpj = cnpjNumber(0)): Promise<string> =>
+  (await desk.orderFor(cnpj, change)).orderKey;
+const send = async (orderKey: string, pdf: Buffer, route = 'signed-document', as?: string) =>
+  desk.upload<Answer>(`/v1/orders/${orderKey}/${route}`, as ?? (await desk.own()), pdf);
+const listed = async (orderKey: string): Promise<SignedDocument[]> => {
+  const path = `/v1/orders/${orderKey}/signed-documents`;
+  return (await desk.call<{ items: SignedDocument[] }>('GET', path, { as: await desk.own() })).body.items;
+};
+const reviewer = (): Promise<string> => desk.own('orders:read orders:review');
+const confirm = (orderKey: string, pdf: Buffer, as: string) =>
+  desk.call<Answer>('POST', `/v1/orders/${orderKey}/signed-documents/${hash('sha256', pdf)}/confirm`, { as });
+
+describe("an order's contract", () => {
+  it('takes only the file that the order names, and is never swapped', async () => {
+    const orderKey = await newOrder();
+    expect(await send(orderKey, contractPdf(['OUTRO']), 'contract')).toMatchObject({
+      status: 409,
+      body: { reason: 'other_contract' },
+    });
+    expect((await send(orderKey, contract, 'contract')).body.contract).toEqual(named);
+  });
+
+  it('can be named by its file until signing begins', async () => {
+    const [early, late] = [await newOrder({}), await newOrder({})];
+    expect((await send(early, contract, 'contract')).body.contract).toEqual(named);
+    expect((await send(early, signedByBoth(contract))).body.signingState).toBe('signed');
+    await send(late, signedByBoth(contract));
+    expect((await send(late, contract, 'contract')).body.reason).toBe('signing_started');
+  });
+
+  it('establishes no match for signatures that are older than its naming', async () => {
+    const orderKey = await newOrder({});
+    await desk.db.query(
+      `UPDATE envelopes SET data_criacao = now() - interval '1 day' WHERE envelope_id = $1`,
+      [orderKey],
+    );
+    await send(orderKey, contract, 'contract');
+    const { body } = await send(orderKey, signPdf(contract, ana, { at: new Date(Date.now() - 3_600_000) }));
+    expect(body.signedDocument.standings).toEqual(['awaits_confirmation']);
+  });
+});
+
+describe('a signed PDF', () => {
+  it('completes its order with a later file, counts once if sent twice, and can be downloaded', async () => {
+    const orderKey = await newOrder();
+    const first = signPdf(contract, ana);
+    const [{ body }] = await Promise.all([send(orderKey, first), send(orderKey, first)]);
+    expect(body).toMatchObject({ signingState: 'awaiting_signatures', signedDocument: { match: 'matches' } });
+    const second = signPdf(first, bia);
+    const signed = (await send(orderKey, second)).body;
+    expect(signed).toMatchObject({
+      signingState: 'signed',
+      signedDocument: { standings: ['counts', 'counts'] },
+    });
+    expect(signed.signing?.signatures).toHaveLength(2);
+    expect(signed.timeline.filter(({ type }) => type === 'document_received')).toHaveLength(2);
+    const headers = { authorization: `Bearer ${await desk.own()}` };
+    const file = await fetch(`${desk.url}/v1/orders/${orderKey}/papers/${hash('sha256', second)}`, {
+      headers,
+    });
+    expect(Buffer.from(await file.arrayBuffer()).equals(second)).toBe(true);
+  });
+
+  it("is refused if it is the same signers' other document", async () => {
+    const orderKey = await newOrder();
+    expect(await send(orderKey, signedByBoth(contractPdf(['OUTRO'])))).toMatchObject({
+      status: 422,
+      body: { reason: 'other_contract' },
+    });
+    expect(await listed(orderKey)).toEqual([]);
+    expect((await desk.order(orderKey, { as: await desk.own() })).signing?.signatures).toEqual([]);
+  });
+
+  it('counts only after a person confirms it, if the order names no contract', async () => {
+    const orderKey = await newOrder({});
+    const pdf = signedByBoth(contract);
+    expect((await send(orderKey, pdf)).body).toMatchObject({
+      signing: { signatures: [] },
+      signedDocument: { match: 'unconfirmed' },
+    });
+    expect((await confirm(orderKey, pdf, await desk.own())).status).toBe(403);
+    expect((await confirm(orderKey, contract, await reviewer())).status).toBe(404);
+    expect((await confirm(orderKey, pdf, await reviewer())).body).toMatchObject({
+      signingState: 'signed',
+      signedDocument: { match: 'confirmed' },
+    });
+  });
+
+  it('reports no seal, company certificate, untrusted signature or signature older than the order', async () => {
+    const signers = [
+      authority.seal('PLATAFORMA', cnpjNumber(50)),
+      authority.company('EMPRESA', cnpjNumber(0), anaCpf),
+      testAuthority().person('ANA REIS', anaCpf),
+    ];
+    const old = signPdf(contract, bia, { at: new Date(Date.now() - 3_600_000) });
+    const { body } = await send(
+      await newOrder(),
+      signers.reduce((pdf, signer) => signPdf(pdf, signer), old),
+    );
+    expect(body.signedDocument.standings).toEqual([
+      'before_order',
+      'seal',
+      'company_certificate',
+      'not_valid',
+    ]);
+    expect(body.signing?.signatures).toEqual([]);
+  });
+
+  it('needs a review if a signer lost the power after the claimed time, but not after a timestamp', async () => {
+    const cnpj = await storeCompany(cnpjNumber(++companies));
+    const [claimed, stamped] = [await newOrder(undefined, cnpj), await newOrder(undefined, cnpj)];
+    // Signing times have whole seconds, and must follow the decisions.
+    await new Promise((resolve) => setTimeout(resolve, 1_000));
+    const timestamp = { by: authority.tsa, at: new Date() };
+    const withTimestamps = signPdf(signPdf(contract, ana, { timestamp }), bia, { timestamp });
+    const withClaims = signedByBoth(contract);
+    await storeCompany(cnpj, [biaCpf]);
+    expect((await send(stamped, withTimestamps)).body.signingState).toBe('signed');
+    expect((await send(claimed, withClaims)).body).toMatchObject({
+      signing: { state: 'awaiting_signatures', hold: { reason: 'needs_review' } },
+      signedDocument: { standings: ['unconfirmed', 'counts'] },
+    });
+  });
+
+  it('needs the scope and the area, and must be a PDF', async () => {
+    const orderKey = await newOrder();
+    const pdf = signedByBoth(contract);
+    const otherArea = await desk.token('CRD01', 'orders:read orders:write');
+    expect((await send(orderKey, pdf, undefined, otherArea)).status).toBe(404);
+    expect((await send(orderKey, pdf, undefined, await desk.own('orders:read'))).status).toBe(403);
+    expect((await send(orderKey, Buffer.from('texto'))).status).toBe(422);
+  });
+
+  it('is found by the CPF of any signer, and is deleted with its order', async () => {
+    const orderKey = await newOrder({});
+    const stranger = cpfNumber(77);
+    const pdf = signPdf(contract, authority.person('CAIO DIAS', stranger));
+    await send(orderKey, pdf);
+    const orders = await ordersOfPerson(desk.db, stranger, new Date());
+    expect(orders.map(({ orderId }) => orderId)).toEqual([orderKey]);
+    await eraseOrders(desk.db, orders, { by: 'test', at: new Date(), reference: 'test' });
+    const { store } = desk.parts.store;
+    const clock = () => new Date(Date.now() + 2 * 86_400_000);
+    await removeExpiredMandates({ db: desk.db, store, clock, retentionDays: 3_650 });
+    const kept = await Array.fromAsync(store.list('mandates/documents/'), ({ key }) => key.slice(-64));
+    expect(kept).toContain(named.sha256);
+    expect(kept).not.toContain(hash('sha256', pdf));
+  });
+});
+
+describe('a check without an order', () => {
+  const act = { company: cnpjNumber(0), power: 'sign_credit_contract', amount: '100.00' };
+
+  it('answers over HTTP, and refuses an unknown power or half an act', async () => {
+    const as = await desk.own('mandates:read');
+    const check = (query: Record<string, string>) =>
+      desk.upload(`/v1/signatures/check?${new URLSearchParams(query)}`, as, signPdf(contract, ana));
+    expect((await check(act)).body).toMatchObject({ status: 'valid', authority: 'insufficient' });
+    expect((await check({ ...act, power: 'sign_credit' })).status).toBe(422);
+    expect((await check({ company: act.company })).status).toBe(422);
+  });
+
+  it('exits with 0 only if the file is valid and the authority sufficient', async () => {
+    const run = async (pdf: Buffer, flags: string[]): Promise<[unknown, string]> => {
+      await writeFile(join(folder, 'signed.pdf'), pdf);
+      const args = ['signatures', 'check', join(folder, 'signed.pdf'), ...flags];
+      const { stdout } = await runCommand(register, args, { pool: desk.db, env: { SIGNATURE_TRUST: trust } });
+      const code = process.exitCode ?? 0;
+      process.exitCode = undefined;
+      return [code, stdout];
+    };
+    const flags = Object.entries(act).flatMap(([name, value]) => [`--${name}`, value]);
+    expect(await run(signedByBoth(contract), flags)).toEqual([
+      0,
+      expect.stringContaining('authority sufficient'),
+    ]);
+    expect(await run(signPdf(contract, ana), flags)).toEqual([1, expect.stringContaining('Missing: ')]);
+    expect(await run(contract, ['--json'])).toEqual([1, expect.stringContaining('"signatures":[]')]);
+  });
+});

@@ -1,0 +1,168 @@
+import { putContent } from '../../mandates/mandates.ts';
+import { callerKey, requirePerson } from '../../platform/http/auth.ts';
+import { Problem } from '../../platform/http/problem.ts';
+import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { recordAudit } from '../../platform/security/audit.ts';
+import type { PdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
+import type { PdfVerdict } from '../authority/check-schema.ts';
+import { actorOf, type Reader } from '../callers.ts';
+import type { CertifyingDeps } from '../dependencies.ts';
+import type { Actor } from '../model.ts';
+import { recordEvent } from '../signing/close.ts';
+import { insertPaper, listPapers, type PaperDeps } from '../signing/papers.ts';
+import { revalidate } from '../signing/revalidation.ts';
+import { recordSignatures } from '../signing/signatures.ts';
+import { assertAwaiting, readSigning, type SigningRow } from '../signing/state.ts';
+import type { OrderView } from '../view/view.ts';
+import { checkPdfUpload, predatesNaming } from './contract.ts';
+import type { SignedDocument } from './schema.ts';
+import { belongsToOrder, omissionOf, signingTimeOf, standingsOf } from './standings.ts';
+import { readContractHash, readVerdict, readVerdicts, writeConfirmation, writeVerdict } from './store.ts';
+
+export type SignedDocumentDeps = CertifyingDeps & PaperDeps & { checkPdf: PdfChecker };
+
+/** @throws Problem `conflict` unless the order awaits signatures or is signed */
+const readSignable = async (db: Db, orderKey: string, { lock = false } = {}): Promise<SigningRow> => {
+  const order = await readSigning(db, orderKey, { lock });
+  if (order?.state !== 'signed') assertAwaiting(order);
+  return order;
+};
+
+/** Reports the signatures of a stored PDF that belongs to the order. Returns whether they must be checked. */
+const reportStored = async (
+  deps: CertifyingDeps,
+  tx: Tx,
+  order: SigningRow,
+  { sha256, ...actor }: Actor & { sha256: string },
+): Promise<boolean> => {
+  const verdict = await readVerdict(tx, order.orderKey, sha256);
+  if (!verdict) throw new Problem('not-found', 'The order has no such signed document.');
+  if (!belongsToOrder(verdict)) return false;
+  const { check, receivedAt } = verdict;
+  const signatures = check.signatures
+    .filter((signer) => omissionOf(signer, receivedAt, order) === null)
+    .map((signer) => ({
+      document: signer.cpf as string,
+      signedAt: signingTimeOf(signer, receivedAt),
+      paper: sha256,
+      ...(signer.timeSource !== 'timestamp' && { receivedAt }),
+    }));
+  return signatures.length > 0 && recordSignatures(deps, tx, order, { signatures }, actor);
+};
+
+const validCount = ({ signatures }: PdfVerdict): number =>
+  signatures.filter(({ status }) => status === 'valid').length;
+
+/**
+ * Checks a signed PDF, and commits the file, its verdict and its valid signatures together. The signatures are
+ * reported only if the file is the order's contract plus signatures; if that is unknown, they wait for a person.
+ * The same file again replaces its verdict only if more signatures are now valid, as after a correction of the trust
+ * store. Returns the file's SHA-256.
+ * @throws Problem `validation-failed` if the file is no PDF or differs from the contract; `conflict`
+ */
+export const receiveSignedDocument = async (
+  deps: SignedDocumentDeps,
+  reader: Reader,
+  { orderKey, areaId, contract, timeline }: OrderView,
+  upload: { name: string; body: unknown },
+): Promise<string> => {
+  const { bytes, ...file } = checkPdfUpload(upload.name, upload.body);
+  const { sha256 } = file;
+  const actor = actorOf(reader);
+  await readSignable(deps.db, orderKey);
+  const receivedAt = deps.clock();
+  const { original, ...check } = await deps.checkPdf(bytes, {
+    caller: callerKey(reader.principal),
+    original: contract,
+  });
+  if (original === 'differs') {
+    const entry = { by: actor.author, resource: orderKey, areaId, requestId: actor.requestId };
+    await recordAudit(deps.db, {
+      ...entry,
+      at: receivedAt,
+      action: 'order.document_refused',
+      detail: { sha256 },
+    });
+    throw new Problem(
+      'validation-failed',
+      "The PDF is not this order's contract plus signatures, so nothing was stored. Have the order's own file signed.",
+      {
+        violations: [
+          { pointer: '', message: `expected the file with the SHA-256 ${contract?.sha256}, signed` },
+        ],
+        members: { reason: 'other_contract' },
+      },
+    );
+  }
+  const matches = original === 'matches' && !predatesNaming(check, timeline);
+  await putContent(deps, sha256, bytes);
+  const needsCheck = await transaction(deps.db, async (tx) => {
+    const order = await readSignable(tx, orderKey, { lock: true });
+    if ((await readContractHash(tx, orderKey)) !== contract?.sha256)
+      throw new Problem('conflict', "The order's contract was attached meanwhile. Send the file again.");
+    const at = deps.clock();
+    await insertPaper(tx, orderKey, { ...file, isScan: false, author: actor.author, at });
+    const before = await readVerdict(tx, orderKey, sha256);
+    if (!before || validCount(check) > validCount(before.check)) {
+      await writeVerdict(tx, orderKey, { sha256, receivedAt, check, matches });
+      const detail = { sha256, status: check.status };
+      await recordEvent(tx, order, {
+        type: 'document_received',
+        action: 'order.document',
+        at,
+        detail,
+        ...actor,
+      });
+    }
+    return reportStored(deps, tx, order, { sha256, ...actor });
+  });
+  if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
+  return sha256;
+};
+
+/**
+ * Records a person's word that a stored PDF is the order's contract, and reports its signatures with the verdict
+ * and the time of its receipt. Idempotent.
+ * @throws Problem `forbidden` for a system; `second-person-required` for the order's creator; `not-found`; `conflict`
+ */
+export const confirmSignedDocument = async (
+  deps: SignedDocumentDeps,
+  reader: Reader,
+  { orderKey, createdBy }: OrderView,
+  sha256: string,
+): Promise<void> => {
+  requirePerson(reader.principal, "confirm that a document is an order's contract");
+  const actor = actorOf(reader);
+  if (createdBy.id === actor.author)
+    throw new Problem('second-person-required', 'The creator of an order cannot confirm its document.');
+  const needsCheck = await transaction(deps.db, async (tx) => {
+    const order = await readSignable(tx, orderKey, { lock: true });
+    const at = deps.clock();
+    const event = { type: 'document_confirmed', action: 'order.document_confirm', at, detail: { sha256 } };
+    if (await writeConfirmation(tx, orderKey, { sha256, by: actor.author, at }))
+      await recordEvent(tx, order, { ...event, ...actor });
+    return reportStored(deps, tx, order, { sha256, ...actor });
+  });
+  if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
+};
+
+/** An order's contract file and signed PDFs. */
+export const listSignedDocuments = async (db: Db, { orderKey, createdAt, contract, signing }: OrderView) => {
+  const verdicts = await readVerdicts(db, orderKey);
+  const files = new Map(
+    (await listPapers(db, orderKey)).map(({ signers: _, ...file }) => [file.sha256, file]),
+  );
+  const period = {
+    createdAt: new Date(createdAt),
+    deadline: signing?.deadline ? new Date(signing.deadline) : null,
+  };
+  const items = verdicts.flatMap((verdict): SignedDocument[] => {
+    const { sha256, receivedAt, check, matches, confirmedBy } = verdict;
+    const file = files.get(sha256);
+    if (!file) return [];
+    const match = matches ? 'matches' : confirmedBy === null ? 'unconfirmed' : 'confirmed';
+    const standings = standingsOf(verdict, period, signing?.signatures ?? []);
+    return [{ ...file, receivedAt: receivedAt.toISOString(), match, confirmedBy, check, standings }];
+  });
+  return { contract: files.get(contract?.sha256 ?? '') ?? null, items };
+};
