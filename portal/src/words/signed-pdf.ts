@@ -66,14 +66,16 @@ export const standingWords = (
   };
 };
 
-/** The check states its caveats in English. Nearly all are about missing revocation lists. */
+const knownCaveats = Object.entries({
+  'Revocation was not checked': 'faltam listas de revogação, e um certificado pode ter sido revogado.',
+  'A later signature is visible': 'o que uma assinatura visível mostra, e a imagem sob ela, não foram examinados.',
+  'A document timestamp was ignored': 'um carimbo do tempo do documento não pôde ser aceito.',
+});
+
+/** Translates the check's caveats by their opening words. An unknown one is shown in English. */
 export const caveatWords = ({ caveats }: Pick<SignatureCheck, 'caveats'>): string[] => [
   ...new Set(
-    caveats.map((caveat) =>
-      /revocation|CRL/i.test(caveat)
-        ? 'Ressalva: faltam listas de revogação, e um certificado pode ter sido revogado.'
-        : `Ressalva: ${caveat}`,
-    ),
+    caveats.map((caveat) => `Ressalva: ${knownCaveats.find(([start]) => caveat.startsWith(start))?.[1] ?? caveat}`),
   ),
 ];
 

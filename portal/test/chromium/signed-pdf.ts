@@ -1,0 +1,106 @@
+import { hash } from 'node:crypto';
+import { rm, writeFile } from 'node:fs/promises';
+import { afterAll, describe, expect, it } from 'vitest';
+import { register } from '../../../src/mandates/cli.ts';
+import { runCommand } from '../../../test/services/command-line.ts';
+import { orderOf } from '../../../test/services/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
+import { testAuthority } from '../../../test/services/signing-authority.ts';
+import { as, button, desk, heading, inaccessible, link, page, trustFile, verdict } from './fixture.ts';
+import { fillOrder } from './new-order.ts';
+
+const cnpj = cnpjNumber(440);
+const people = [
+  { cpf: cpfNumber(441), name: 'Marta Queiroz', role: 'diretor' },
+  { cpf: cpfNumber(442), name: 'Nuno Farias', role: 'diretor' },
+];
+const company = { cnpj, name: 'Gráfica Horizonte Ltda', people, rules: [{ power: '*', signers: [{ diretor: 2 }] }] };
+const contract = contractPdf();
+
+/** Stores the company and its trust store, and returns a function that signs as its first `count` directors. */
+const prepare = async () => {
+  const authority = testAuthority();
+  await writeFile(trustFile, authority.trustPem);
+  const stdin = JSON.stringify({ companies: [company] });
+  await runCommand(register, ['mandates', 'apply', '-'], { pool: desk.db, stdin });
+  const signers = people.map(({ name, cpf }) => authority.person(name.toUpperCase(), cpf));
+  return (pdf: Buffer, count = 2): Buffer => signers.slice(0, count).reduce((file, by) => signPdf(file, by), pdf);
+};
+let prepared: ReturnType<typeof prepare> | undefined;
+const signing = (): ReturnType<typeof prepare> => {
+  prepared ??= prepare();
+  return prepared;
+};
+
+const drop = async (zone: string, name: string, pdf: Buffer): Promise<void> => {
+  const dataTransfer = await page.evaluateHandle(
+    (file) => {
+      const transfer = new DataTransfer();
+      transfer.items.add(new File([new Uint8Array(file.bytes)], file.name));
+      return transfer;
+    },
+    { name, bytes: [...pdf] },
+  );
+  await page.getByRole('group', { name: zone, exact: true }).dispatchEvent('drop', { dataTransfer });
+};
+
+const stateOf = async (orderKey: string) => (await desk.order(orderKey)).signingState;
+
+export const signedPdfTests = (): void => {
+  describe('signed PDFs', () => {
+    afterAll(() => rm(trustFile, { force: true }));
+
+    it("signs an order with its contract, and not with the same signers' other PDF", async () => {
+      const sign = await signing();
+      await as('Ana Moreira', '/ordens/nova');
+      await fillOrder(cnpj);
+      await verdict(/Marta Queiroz/).waitFor();
+      await drop('Arquivo do contrato', 'contrato.pdf', contract);
+      await page.getByText(hash('sha256', contract)).waitFor();
+      await page.waitForResponse((response) => response.url().endsWith('/simulate'));
+      expect(await inaccessible()).toEqual([]);
+      await button('Criar ordem Ctrl ↵').click();
+      await link('contrato.pdf').waitFor();
+      await page.getByText(hash('sha256', contract)).waitFor();
+      const orderKey = page.url().split('/').at(-1) ?? '';
+
+      await drop('PDF assinado', 'outro.pdf', sign(contractPdf(['OUTRO CONTRATO'])));
+      await page.getByText('Este PDF não é o contrato desta ordem').waitFor();
+      expect(await stateOf(orderKey)).toBe('awaiting_signatures');
+      expect(await inaccessible()).toEqual([]);
+
+      await drop('PDF assinado', 'assinado.pdf', sign(contract));
+      await page.getByText('As assinaturas completam o quórum').first().waitFor();
+      await link('assinado.pdf').waitFor();
+      expect(await stateOf(orderKey)).toBe('signed');
+      expect(await inaccessible()).toEqual([]);
+    });
+
+    it('asks a reviewer to confirm the PDF of an order without a contract', async () => {
+      const sign = await signing();
+      const { orderKey } = await desk.decide(orderOf('simple', { requester: { type: 'company', document: cnpj } }));
+      await as('Bruno Tavares', `/ordens/${orderKey}`);
+      await drop('PDF assinado', 'assinado.pdf', sign(contract));
+      await button('Confirmar o documento').waitFor();
+      expect(await stateOf(orderKey)).toBe('awaiting_signatures');
+      expect(await inaccessible()).toEqual([]);
+      await button('Confirmar o documento').click();
+      await button('É o contrato').click();
+      await page.getByText('conferido por Bruno Tavares').waitFor();
+      expect(await stateOf(orderKey)).toBe('signed');
+    });
+
+    it("says on the company's page whose signature is missing", async () => {
+      const sign = await signing();
+      await as('Bruno Tavares', `/empresas/${cnpj}`);
+      await heading(company.name).waitFor();
+      await page.getByLabel('Ato assinado').selectOption('sign_credit_contract');
+      await page.getByLabel('Valor do ato').fill('1.000,00');
+      await drop('PDF a conferir', 'assinado.pdf', sign(contract, 1));
+      await button('Conferir assinaturas').click();
+      await page.getByText('Falta a assinatura de Nuno Farias.').waitFor();
+      expect(await inaccessible()).toEqual([]);
+    });
+  });
+};
