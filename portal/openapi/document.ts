@@ -6,7 +6,12 @@ import { mandateRoutes } from '../../src/mandates/http.ts';
 import { migrationRoutes } from '../../src/migrate/http.ts';
 import { modelRoutes } from '../../src/models/http.ts';
 import { orderRoutes } from '../../src/orders/http.ts';
-import { paperRoutes, reviewRoutes } from '../../src/orders/orders.ts';
+import {
+  paperRoutes,
+  reviewRoutes,
+  signatureCheckRoutes,
+  signedDocumentRoutes,
+} from '../../src/orders/orders.ts';
 import { openHttp } from '../../src/platform/http/server.ts';
 import { silentLog } from '../../src/platform/log.ts';
 import { deliveryRoutes } from '../../src/platform/messaging/http.ts';
@@ -44,6 +49,8 @@ export const openApiDocument = async (): Promise<Document> => {
   await modelRoutes({} as Parameters<typeof modelRoutes>[0])(app);
   await quorumRoutes({} as Parameters<typeof quorumRoutes>[0])(app);
   await reportRoutes({} as Parameters<typeof reportRoutes>[0])(app);
+  await signedDocumentRoutes({} as Parameters<typeof signedDocumentRoutes>[0])(app);
+  await signatureCheckRoutes({} as Parameters<typeof signatureCheckRoutes>[0])(app);
   await app.ready();
   const document = app.swagger() as Document;
   await app.close();

@@ -24,6 +24,7 @@ import { recordTests } from './chromium/records.ts';
 import { reportTests } from './chromium/reports.ts';
 import { reviewTests } from './chromium/reviews.ts';
 import { signInTests } from './chromium/sign-in.ts';
+import { signedPdfTests } from './chromium/signed-pdf.ts';
 import { workListTests } from './chromium/worklist.ts';
 
 const missing = chromiumMissing();
@@ -46,6 +47,7 @@ describe.skipIf(missing !== undefined)(
     failureTests();
     reportTests();
     reviewTests();
+    signedPdfTests();
     journeyTests();
     dutyByKeyboardTests();
     pageTests();

@@ -2822,6 +2822,236 @@ export type NewReportSchedule = {
   };
 };
 
+export type PdfSignature = {
+  status: 'valid' | 'invalid' | 'indeterminate';
+  code:
+    | 'valid'
+    | 'not_pdf'
+    | 'unsigned'
+    | 'bad_byte_range'
+    | 'altered'
+    | 'bad_signature'
+    | 'revoked'
+    | 'change_forbidden'
+    | 'unreadable'
+    | 'encrypted'
+    | 'limit_exceeded'
+    | 'unsupported'
+    | 'weak_algorithm'
+    | 'no_trust_store'
+    | 'untrusted'
+    | 'wrong_key_usage'
+    | 'expired'
+    | 'not_yet_valid'
+    | 'revoked_since'
+    | 'revocation_unknown'
+    | 'bad_timestamp'
+    | 'changed_after'
+    | 'covered';
+  reason: string;
+  caveats: string[];
+  holder: 'person' | 'company' | 'seal' | 'unknown';
+  cpf: string | null;
+  cnpj: string | null;
+  name: string | null;
+  signedAt: string | null;
+  timeSource: 'timestamp' | 'claimed';
+  field: string;
+  certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;
+};
+
+export type SignedDocument = {
+  sha256: string;
+  name: string;
+  mediaType: string;
+  size: number;
+  uploadedBy: string | null;
+  byClient: boolean;
+  uploadedAt: string;
+  receivedAt: string;
+  match: 'matches' | 'confirmed' | 'unconfirmed';
+  confirmedBy: string | null;
+  check: {
+    status: 'valid' | 'invalid' | 'indeterminate';
+    code:
+      | 'valid'
+      | 'not_pdf'
+      | 'unsigned'
+      | 'bad_byte_range'
+      | 'altered'
+      | 'bad_signature'
+      | 'revoked'
+      | 'change_forbidden'
+      | 'unreadable'
+      | 'encrypted'
+      | 'limit_exceeded'
+      | 'unsupported'
+      | 'weak_algorithm'
+      | 'no_trust_store'
+      | 'untrusted'
+      | 'wrong_key_usage'
+      | 'expired'
+      | 'not_yet_valid'
+      | 'revoked_since'
+      | 'revocation_unknown'
+      | 'bad_timestamp'
+      | 'changed_after'
+      | 'covered';
+    reason: string;
+    caveats: string[];
+    signatures: PdfSignature[];
+  };
+  standings: (
+    | 'counts'
+    | 'awaits_confirmation'
+    | 'not_valid'
+    | 'company_certificate'
+    | 'seal'
+    | 'no_cpf'
+    | 'before_order'
+    | 'in_future'
+    | 'after_deadline'
+    | 'not_a_representative'
+    | 'no_power'
+    | 'power_ended'
+    | 'limit_not_reserved'
+    | 'unconfirmed'
+  )[];
+};
+
+export type OrderWithSignedDocument = {
+  orderKey: string;
+  areaId: string;
+  contractId: string | null;
+  status: 'draft' | 'processing' | 'completed' | 'failed';
+  verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
+  failureReason:
+    | 'no_representatives'
+    | 'all_reserved'
+    | 'no_channel_access'
+    | 'no_grouping'
+    | 'forbidden'
+    | 'no_rule'
+    | 'signers_not_enough'
+    | 'person_unknown'
+    | 'person_deceased'
+    | 'person_incapable'
+    | 'undetermined'
+    | 'abandoned'
+    | 'cancelada'
+    | null;
+  waiting: {
+    reason: 'waiting_partner' | 'needs_review';
+    partner: string | null;
+    since: string;
+    attempts: number;
+    nextAttemptAt: string | null;
+    others: number;
+  } | null;
+  platform: string;
+  signatureMethod: string;
+  power: string;
+  amountCents: number | null;
+  requester:
+    | { type: 'company'; document: string; name: string | null }
+    | { type: 'person'; document: string; name: string | null };
+  guarantors: (
+    | { type: 'company'; document: string; name: string | null }
+    | { type: 'person'; document: string; name: string | null }
+  )[];
+  createdAt: string;
+  decideBy: string;
+  decidedAt: string | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  outdated: boolean;
+  hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
+  contradicted: boolean;
+  combinations: number | null;
+  createdBy: { id: string; name: string | null };
+  presentation: OrderPresentation;
+  signing: Signing | null;
+  remindable: boolean;
+  metadata: Record<string, unknown>;
+  contract?: { sha256: string; length: number };
+  certificate: string | null;
+  parties: OrderParty[];
+  evidence: { partner: string; receivedAt: string; sha256: string }[];
+  notifications: {
+    person: string | null;
+    template:
+      | 'signature_requested'
+      | 'order_refused'
+      | 'quorum_missing'
+      | 'order_withdrawn'
+      | 'order_expired';
+    channel: string | null;
+    sentAt: string;
+    status: 'sent' | 'delivered' | 'returned';
+    statusAt: string | null;
+  }[];
+  timeline: { type: string; at: string; by: string; name: string | null; detail: Record<string, unknown> }[];
+  signedDocument: SignedDocument;
+};
+
+export type SignatureCheck = {
+  status: 'valid' | 'invalid' | 'indeterminate';
+  code:
+    | 'valid'
+    | 'not_pdf'
+    | 'unsigned'
+    | 'bad_byte_range'
+    | 'altered'
+    | 'bad_signature'
+    | 'revoked'
+    | 'change_forbidden'
+    | 'unreadable'
+    | 'encrypted'
+    | 'limit_exceeded'
+    | 'unsupported'
+    | 'weak_algorithm'
+    | 'no_trust_store'
+    | 'untrusted'
+    | 'wrong_key_usage'
+    | 'expired'
+    | 'not_yet_valid'
+    | 'revoked_since'
+    | 'revocation_unknown'
+    | 'bad_timestamp'
+    | 'changed_after'
+    | 'covered';
+  reason: string;
+  caveats: string[];
+  signatures: PdfSignature[];
+  authority?: 'sufficient' | 'insufficient' | 'undetermined';
+  authorityReason?:
+    | 'unknown_company'
+    | 'partner_source'
+    | 'unconfirmed_mandate'
+    | 'claimed_time'
+    | 'needs_review'
+    | 'period_limit'
+    | 'platform_or_product'
+    | 'indeterminate_signature'
+    | null;
+  authorityText?: string;
+  signers?: {
+    standing:
+      | 'counts'
+      | 'repeated'
+      | 'not_valid'
+      | 'company_certificate'
+      | 'seal'
+      | 'no_cpf'
+      | 'not_a_representative'
+      | 'no_power'
+      | 'power_ended'
+      | 'unconfirmed';
+    text: string;
+  }[];
+  missing?: { cpf: string; name: string | null }[][];
+  beforeRecord?: boolean;
+};
+
 export type Api = {
   'GET /v1/orders': {
     query: {
@@ -3209,4 +3439,19 @@ export type Api = {
   'GET /v1/reports/schedules': { answer: ReportSchedules };
   'POST /v1/reports/schedules': { body: NewReportSchedule; answer: ReportSchedule };
   'DELETE /v1/reports/schedules/{scheduleId}': { answer: unknown };
+  'GET /v1/orders/{orderKey}/signed-documents': {
+    answer: { contract: MandateDocument | null; items: SignedDocument[] };
+  };
+  'POST /v1/orders/{orderKey}/signed-documents/{sha256}/confirm': { answer: OrderWithSignedDocument };
+  'POST /v1/orders/{orderKey}/contract': { query: { name?: string }; body: Blob; answer: Order };
+  'POST /v1/orders/{orderKey}/signed-document': {
+    query: { name?: string };
+    body: Blob;
+    answer: OrderWithSignedDocument;
+  };
+  'POST /v1/signatures/check': {
+    query: { company?: string; power?: string; amount?: string };
+    body: Blob;
+    answer: SignatureCheck;
+  };
 };

@@ -68,14 +68,17 @@ export const standingWords = (
 
 const knownCaveats = Object.entries({
   'Revocation was not checked': 'faltam listas de revogação, e um certificado pode ter sido revogado.',
-  'A later signature is visible': 'o que uma assinatura visível mostra, e a imagem sob ela, não foram examinados.',
+  'A later signature is visible':
+    'o que uma assinatura visível mostra, e a imagem sob ela, não foram examinados.',
   'A document timestamp was ignored': 'um carimbo do tempo do documento não pôde ser aceito.',
 });
 
 /** Translates the check's caveats by their opening words. An unknown one is shown in English. */
 export const caveatWords = ({ caveats }: Pick<SignatureCheck, 'caveats'>): string[] => [
   ...new Set(
-    caveats.map((caveat) => `Ressalva: ${knownCaveats.find(([start]) => caveat.startsWith(start))?.[1] ?? caveat}`),
+    caveats.map(
+      (caveat) => `Ressalva: ${knownCaveats.find(([start]) => caveat.startsWith(start))?.[1] ?? caveat}`,
+    ),
   ),
 ];
 

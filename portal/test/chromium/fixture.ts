@@ -1,5 +1,6 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
@@ -12,6 +13,9 @@ import { order as oldOrder } from '../../../test/archive/test-archive.ts';
 import { openChromium } from '../../../test/services/chromium.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../../test/services/desk.ts';
+
+/** The trust store, which is read at the first check of a PDF. */
+export const trustFile = join(tmpdir(), `lastro-portal-trust-${process.pid}.pem`);
 
 /** The server shared by all portal tests, and the current test's page. */
 export let desk: Desk;
@@ -57,6 +61,9 @@ export const openFixture = async (): Promise<void> => {
       // Disable automatic redrives, so that dead jobs stay until a user resends them.
       ALERT_ACTIONS: 'off',
       ALERT_RULES: fileURLToPath(new URL('../../../monitoring/rules.yml', import.meta.url)),
+      // As under `lastro up`.
+      MANDATES_FIRST: 'true',
+      SIGNATURE_TRUST: trustFile,
     },
   });
   await table.load([oldOrder('ord_antiga', { area_id: { S: 'CRD01' } })]);

@@ -15,7 +15,12 @@ const people = [
   { cpf: cpfNumber(441), name: 'Marta Queiroz', role: 'diretor' },
   { cpf: cpfNumber(442), name: 'Nuno Farias', role: 'diretor' },
 ];
-const company = { cnpj, name: 'Gráfica Horizonte Ltda', people, rules: [{ power: '*', signers: [{ diretor: 2 }] }] };
+const company = {
+  cnpj,
+  name: 'Gráfica Horizonte Ltda',
+  people,
+  rules: [{ power: '*', signers: [{ diretor: 2 }] }],
+};
 const contract = contractPdf();
 
 /** Stores the company and its trust store, and returns a function that signs as its first `count` directors. */
@@ -25,7 +30,8 @@ const prepare = async () => {
   const stdin = JSON.stringify({ companies: [company] });
   await runCommand(register, ['mandates', 'apply', '-'], { pool: desk.db, stdin });
   const signers = people.map(({ name, cpf }) => authority.person(name.toUpperCase(), cpf));
-  return (pdf: Buffer, count = 2): Buffer => signers.slice(0, count).reduce((file, by) => signPdf(file, by), pdf);
+  return (pdf: Buffer, count = 2): Buffer =>
+    signers.slice(0, count).reduce((file, by) => signPdf(file, by), pdf);
 };
 let prepared: ReturnType<typeof prepare> | undefined;
 const signing = (): ReturnType<typeof prepare> => {
@@ -79,7 +85,9 @@ export const signedPdfTests = (): void => {
 
     it('asks a reviewer to confirm the PDF of an order without a contract', async () => {
       const sign = await signing();
-      const { orderKey } = await desk.decide(orderOf('simple', { requester: { type: 'company', document: cnpj } }));
+      const { orderKey } = await desk.decide(
+        orderOf('joint', { requester: { type: 'company', document: cnpj } }),
+      );
       await as('Bruno Tavares', `/ordens/${orderKey}`);
       await drop('PDF assinado', 'assinado.pdf', sign(contract));
       await button('Confirmar o documento').waitFor();

@@ -14,6 +14,7 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { CheckDocument } from './check-document.tsx';
 import { AfterLapse, EntryLines } from './entry-state.tsx';
 import { Instruments } from './instruments.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
@@ -88,6 +89,7 @@ export const CompanyPage = () => {
         {!record.rules?.length && <p className="soft">Nenhuma regra cadastrada.</p>}
       </Section>
       <Approvals view={data} names={names} />
+      {!isClient && <CheckDocument cnpj={cnpj} />}
       <CompanyDocuments view={data} isClient={isClient} />
       <Orders view={data} isClient={isClient} />
     </Page>

@@ -16,6 +16,7 @@ import { isOpen, OrderActions } from './order-actions.tsx';
 import { OrderPanel } from './order-panel.tsx';
 import { Papers } from './papers.tsx';
 import { PartySection } from './party-section.tsx';
+import { SignedDocuments } from './signed-documents.tsx';
 import './order.css';
 
 const route = getRouteApi('/ordens/$orderKey');
@@ -87,6 +88,7 @@ export const OrderPage = () => {
           . Esta fica como está.
         </p>
       )}
+      <SignedDocuments order={order} />
     </Page>
   );
 };
