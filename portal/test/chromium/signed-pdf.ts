@@ -62,9 +62,10 @@ export const signedPdfTests = (): void => {
       await as('Ana Moreira', '/ordens/nova');
       await fillOrder(cnpj);
       await verdict(/Marta Queiroz/).waitFor();
+      const simulated = page.waitForResponse((response) => response.url().endsWith('/simulate'));
       await drop('Arquivo do contrato', 'contrato.pdf', contract);
       await page.getByText(hash('sha256', contract)).waitFor();
-      await page.waitForResponse((response) => response.url().endsWith('/simulate'));
+      await simulated;
       expect(await inaccessible()).toEqual([]);
       await button('Criar ordem Ctrl ↵').click();
       await link('contrato.pdf').waitFor();

@@ -89,6 +89,10 @@ export const register: RegisterCommands = (program, context) => {
     .option('--power <key>', 'the act, such as sign_credit_contract')
     .option('--amount <reais>', 'the amount of the act, such as 50000.00')
     .option('--json', 'print the result as the API returns it')
+    .addHelpText(
+      'after',
+      '\nExample:\n  lastro signatures check contrato.pdf --company 11222333000181 --power sign_credit_contract --amount 50000.00',
+    )
     .action(async (file: string, options: Options) => {
       const bytes = await readPdf(file);
       const authorityOf = await openAuthority(context, options);
