@@ -52,7 +52,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     },
     signatures: {
       about: 'check who signed a PDF, and whether they could bind a company',
-      load: () => import('./signatures.ts'),
+      load: () => import('../signatures/cli.ts'),
     },
     partner: { about: 'create and check partner adapters', load: () => import('../../partners/cli.ts') },
     report: {

@@ -8,7 +8,7 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.t
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
 import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
 import { testAuthority } from '../../../test/services/signing-authority.ts';
-import { register } from '../../entry/commands/signatures.ts';
+import { register } from '../../entry/signatures/cli.ts';
 import { removeExpiredMandates } from '../../mandates/jobs.ts';
 import { eraseOrders, ordersOfPerson } from '../erasure.ts';
 import type { OrderView } from '../view/view.ts';
