@@ -109,6 +109,7 @@ describe('the time of a signature', () => {
     expect(await ask(company, 100, [by(ana)])).toMatchObject({
       authority: 'undetermined',
       authorityReason: 'claimed_time',
+      signers: [{ standing: 'unconfirmed' }],
     });
   });
 

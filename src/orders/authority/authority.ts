@@ -133,15 +133,21 @@ const judgeAll = async (judging: Judging): Promise<Outcome & { doubt: Doubt | nu
     return doubted(unlimited.authority === 'sufficient' ? 'period_limit' : 'needs_review');
   }
   if (settings.length > maxSettings) return doubted('platform_or_product');
-  const differs = async (signatures: Timed[], setting: Setting): Promise<boolean> =>
-    (await judge(judging, signatures, setting)).authority !== outcome.authority;
-  for (const setting of settings) {
-    if (setting !== usual && (await differs(timed(false), setting))) return doubted('platform_or_product');
-    if (await differs(timed(true), setting)) return doubted('claimed_time');
+  const alternatives = settings.flatMap((setting): [Doubt, Timed[], Setting][] => [
+    ['platform_or_product', timed(false), setting],
+    ['claimed_time', timed(true), setting],
+  ]);
+  if (outcome.authority === 'insufficient')
+    alternatives.push(['indeterminate_signature', timed(false, ['valid', 'indeterminate']), usual]);
+  // The first one is `outcome` itself.
+  for (const [doubt, signatures, setting] of alternatives.slice(1)) {
+    const other = await judge(judging, signatures, setting);
+    if (other.authority === outcome.authority) continue;
+    const agreed = [...outcome.standings].filter(
+      ([index, standing]) => other.standings.get(index) === standing,
+    );
+    return { ...doubted(doubt), standings: new Map(agreed) };
   }
-  const withIndeterminate = timed(false, ['valid', 'indeterminate']);
-  if (outcome.authority === 'insufficient' && (await differs(withIndeterminate, usual)))
-    return doubted('indeterminate_signature');
   return { ...outcome, doubt: null };
 };
 
