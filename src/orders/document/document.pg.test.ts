@@ -124,7 +124,9 @@ describe('offline verification with only the public keys', () => {
     });
     const rename = (file: Attachment) => ({ ...file, name: file.name.replace('manifesto', 'outro') });
     expect(await verifyDocument(jwks, await reissued(order, elsewhere, rename))).toMatchObject({
+      status: 'pages_not_checked',
       code: 'no_manifest',
+      attached: { status: 'authentic', certificate: { orderKey: order.orderKey } },
     });
     expect(await verifyDocument({ keys: [] }, pdf)).toMatchObject({ code: 'unknown_key' });
   });

@@ -29,6 +29,7 @@ const verificationPath = (orderKey: string, code: string): string =>
 /**
  * The decision of an order as a signed PDF. The reader's language must be Portuguese.
  * @throws Problem `conflict` if the order has no certified decision; `unavailable` if the signing certificate has expired
+ * or the timestamp authority fails
  */
 const decisionDocument = async (deps: DocumentDeps, reader: Reader, orderKey: string): Promise<Buffer> => {
   const order = await getOrder(deps, reader, orderKey);
@@ -77,7 +78,7 @@ export const documentRoutes =
           problems: ['conflict', 'order-archived', 'too-much-work', 'unavailable'],
           summary: "Download an order's decision as a signed PDF",
           description:
-            'One page in Portuguese with a technical annex, signed as PAdES B-B. Certificates, inputs and reviews are attached, so `lastro quorum verify` can check it offline. Its QR code leads to the current state.',
+            'One page in Portuguese with a technical annex, signed as PAdES B-B, or B-LT if a timestamp authority is configured. Certificates, inputs and reviews are attached, so `lastro quorum verify` can check it offline. Its QR code leads to the current state.',
         },
         { serialPerClient: true },
       ),

@@ -41,7 +41,9 @@ export const watchDocumentSigner = async ({
     },
   });
   const open = async (): Promise<DocumentSigner> => {
-    opened = await (await import('./document-signing.ts')).openDocumentSigning(config, shared);
+    opened = await (await import('./document-signing.ts')).openDocumentSigning(config, shared, (missing) =>
+      log.warn({ missing }, 'a PDF was issued without some validation data; add it to SIGNATURE_TRUST'),
+    );
     const { expiresAt } = opened;
     if (remaining(opened) <= 0)
       log.error({ expiresAt }, 'the document certificate has expired; PDFs cannot be issued');

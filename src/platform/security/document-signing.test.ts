@@ -7,11 +7,12 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parseConfig } from '../config.ts';
 import { openLog } from '../log.ts';
 import { openMetrics } from '../metrics.ts';
+import { checkIssuedPdf } from '../signed-pdf/issued-pdf.ts';
 import { openDirectoryStore } from '../store/directory.ts';
 import { readText } from '../store/store.ts';
 import { watchDocumentSigner } from './document-signer.ts';
 import { openDocumentSigning, signaturePlaceholder } from './document-signing.ts';
-import { certificateHash, checkPdfSignature } from './pades.ts';
+import { certificateHash } from './pades.ts';
 
 let home: string;
 beforeAll(async () => {
@@ -60,17 +61,17 @@ describe('the PDF signer', () => {
   it('the signature covers every byte of the PDF except itself', async () => {
     const signer = await open();
     const signed = await signer.sign(await blank(), at);
-    const checked = checkPdfSignature(signed);
+    const checked = await checkIssuedPdf(signed);
     expect('signer' in checked && certificateHash(checked.signer)).toBe(signer.certificateHash);
     const gap = signed.indexOf('/Contents <') + 10;
     const gapEnd = signed.indexOf('>', gap);
     for (let index = 0; index < signed.length; index += 37) {
       if (index > gap && index < gapEnd) continue;
       const changed = Buffer.from(signed).fill((signed[index] ?? 0) ^ 1, index, index + 1);
-      expect(checkPdfSignature(changed), `byte ${index}`).toHaveProperty('problem');
+      expect(await checkIssuedPdf(changed), `byte ${index}`).toHaveProperty('problem');
     }
     for (const other of [Buffer.concat([signed, Buffer.from('\n')]), signed.subarray(0, -1), await blank()])
-      expect(checkPdfSignature(other)).toHaveProperty('problem');
+      expect(await checkIssuedPdf(other)).toHaveProperty('problem');
   });
 
   it('refuses to sign outside the validity of its certificate', async () => {

@@ -10,17 +10,18 @@ import { ExpectedError } from '../cli/errors.ts';
 import type { Config } from '../config.ts';
 import { Problem } from '../http/problem.ts';
 import { ObjectExistsError, ObjectNotFoundError, readText, type Store } from '../store/store.ts';
+import { openDocumentTimestamps, type Stamp, type TimestampSettings } from './document-timestamps.ts';
 import { homeSecret } from './home-secret.ts';
 import { certificateHash, cmsSignature, type SigningIdentity } from './pades.ts';
 
-/** Signs the bank's PDFs as PAdES B-B, so that any reader shows who issued them. */
+/** Signs the bank's PDFs as PAdES B-B, or B-LT with a timestamp authority, so that any reader shows who issued them. */
 export type DocumentSigner = {
   /** Identifies the certificate: `sha256:` and the hash of its DER form. */
   readonly certificateHash: string;
   readonly expiresAt: Date;
   /**
    * Signs a PDF that has a `signaturePlaceholder`.
-   * @throws Problem `unavailable` if the certificate is not valid at `at`
+   * @throws Problem `unavailable` if the certificate is not valid at `at`, or the timestamp authority fails
    */
   readonly sign: (pdf: Buffer, at: Date) => Promise<Buffer>;
 };
@@ -150,23 +151,41 @@ const readIdentity = async (given: string, password: string): Promise<SigningIde
  * Opens the PDF signer, with the certificate in `DOCUMENT_CERTIFICATE` or else a self-signed one, which
  * readers show as unknown. That one is generated once, in `shared` if given, otherwise in the home.
  * @throws ExpectedError if the file cannot be read or decrypted
+ * @param onIncomplete is told what validation data a timestamped PDF lacks
  */
 export const openDocumentSigning = async (
-  {
+  config: Pick<
+    Config,
+    'DOCUMENT_CERTIFICATE' | 'DOCUMENT_CERTIFICATE_PASSWORD' | 'BANK_NAME' | 'LASTRO_HOME'
+  > &
+    TimestampSettings,
+  shared?: SharedPlace,
+  onIncomplete?: (missing: Stamp['missing']) => void,
+): Promise<DocumentSigner> => {
+  const {
     DOCUMENT_CERTIFICATE: given,
     DOCUMENT_CERTIFICATE_PASSWORD: password = '',
     BANK_NAME,
     LASTRO_HOME,
-  }: Pick<Config, 'DOCUMENT_CERTIFICATE' | 'DOCUMENT_CERTIFICATE_PASSWORD' | 'BANK_NAME' | 'LASTRO_HOME'>,
-  shared?: SharedPlace,
-): Promise<DocumentSigner> => {
+  } = config;
   const identity =
     given === undefined
       ? await generatedIdentity(LASTRO_HOME, BANK_NAME, shared)
       : await readIdentity(given, password);
-  const signer = Object.assign(new Signer(), {
-    sign: async (content: Buffer) => cmsSignature(identity, content),
-  });
+  const timestamps = await openDocumentTimestamps(config, identity);
+  const sign = async (pdf: Buffer, at: Date): Promise<Buffer> => {
+    let stamp: Stamp | undefined;
+    const timestamp = async (signature: Buffer): Promise<Buffer | undefined> => {
+      stamp = await timestamps?.(signature);
+      return stamp?.token;
+    };
+    const signer = Object.assign(new Signer(), {
+      sign: (content: Buffer) => cmsSignature(identity, content, timestamp),
+    });
+    const signed = await new SignPdf().sign(pdf, signer, at);
+    if (stamp?.missing.length) onIncomplete?.(stamp.missing);
+    return stamp ? stamp.embed(signed) : signed;
+  };
   const { validFromDate, validToDate } = identity.certificate;
   const remedy =
     given === undefined
@@ -176,8 +195,7 @@ export const openDocumentSigning = async (
     certificateHash: certificateHash(identity.certificate),
     expiresAt: validToDate,
     sign: async (pdf, at) => {
-      if (at <= validToDate && at.getTime() >= validFromDate.getTime() - clockSkewMs)
-        return new SignPdf().sign(pdf, signer, at);
+      if (at <= validToDate && at.getTime() >= validFromDate.getTime() - clockSkewMs) return sign(pdf, at);
       const state =
         at > validToDate
           ? `expired on ${validToDate.toISOString()}`
@@ -200,11 +218,8 @@ type Internals = {
   readonly _root: { readonly data: { readonly AcroForm: { readonly data: { readonly Fields: unknown[] } } } };
 };
 
-/**
- * Bytes reserved for the signature (twice as many hex digits). One with a chain of three certificates takes
- * about 6 KiB.
- */
-const signatureBytes = 16_384;
+/** A chain of three certificates takes some 6 KiB, and a timestamp has its own. The file holds twice as many digits. */
+const signatureBytes = 24_576;
 
 /** Reserves space for one invisible signature over the whole document (ISO 32000-1, 12.8). */
 export const signaturePlaceholder = (

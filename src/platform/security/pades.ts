@@ -1,7 +1,7 @@
-import { hash, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
+import { hash, type KeyObject, sign, type X509Certificate } from 'node:crypto';
 import forge from 'node-forge';
 
-// PAdES baseline signatures, level B-B (ETSI EN 319 142-1, 6.3). node-forge's own PKCS#7 signer cannot add the
+// PAdES baseline signatures (ETSI EN 319 142-1, 6.3). node-forge's own PKCS#7 signer cannot add the
 // signing-certificate attribute that the profile requires, so the CMS structure (RFC 5652) is assembled here.
 
 const { asn1 } = forge;
@@ -13,6 +13,7 @@ const oids = {
   contentType: '1.2.840.113549.1.9.3',
   messageDigest: '1.2.840.113549.1.9.4',
   signingCertificateV2: '1.2.840.113549.1.9.16.2.47',
+  timestampToken: '1.2.840.113549.1.9.16.2.14',
   sha256: '2.16.840.1.101.3.4.2.1',
   sha256WithRsa: '1.2.840.113549.1.1.11',
 };
@@ -53,8 +54,15 @@ export const certificateHash = ({ raw }: X509Certificate): string => `sha256:${h
 
 const attribute = (type: string, value: Node): Node => sequence(oid(type), set(value));
 
-/** The detached CMS signature of a PDF's byte ranges. PAdES puts the signing time in the PDF, not in here. */
-export const cmsSignature = ({ key, certificate, issuers }: SigningIdentity, content: Buffer): Buffer => {
+/**
+ * The detached CMS signature of a PDF's byte ranges. PAdES puts the signing time in the PDF, not in here. `timestamp`
+ * gives an RFC 3161 token for the signature's value.
+ */
+export const cmsSignature = async (
+  { key, certificate, issuers }: SigningIdentity,
+  content: Buffer,
+  timestamp?: (signature: Buffer) => Promise<Buffer | undefined>,
+): Promise<Buffer> => {
   const [serial, , issuer] = childrenOf(childrenOf(fromDer(certificate.raw))[0]).filter(
     (field) => !isTagged(field),
   );
@@ -70,13 +78,16 @@ export const cmsSignature = ({ key, certificate, issuers }: SigningIdentity, con
     attribute(oids.signingCertificateV2, sequence(sequence(certificateId))),
   ].sort((one, other) => Buffer.compare(toDer(one), toDer(other)));
   const digestAlgorithm = sequence(oid(oids.sha256));
+  const signature = sign('sha256', toDer(set(...attributes)), key);
+  const token = await timestamp?.(signature);
   const signer = sequence(
     version1,
     sequence(issuer, serial),
     digestAlgorithm,
     tagged(0, ...attributes),
     sequence(oid(oids.sha256WithRsa), primitive(asn1.Type.NULL, '')),
-    octets(sign('sha256', toDer(set(...attributes)), key)),
+    octets(signature),
+    ...(token ? [tagged(1, attribute(oids.timestampToken, fromDer(token)))] : []),
   );
   const certificates = [certificate, ...issuers]
     .map(({ raw }) => raw)
@@ -90,50 +101,4 @@ export const cmsSignature = ({ key, certificate, issuers }: SigningIdentity, con
     set(signer),
   );
   return toDer(sequence(oid(oids.signedData), tagged(0, signedData)));
-};
-
-/** The signed bytes of a PDF and its signature, if that signature covers everything but itself. */
-const signedParts = (pdf: Buffer): { content: Buffer; cms: Buffer } | string => {
-  const at = pdf.indexOf('/ByteRange [0 ');
-  const range = /^\/ByteRange \[0 (\d+) (\d+) (\d+)\]/.exec(
-    at < 0 ? '' : pdf.toString('latin1', at, at + 64),
-  );
-  if (!range) return 'the PDF has no signature';
-  const [, gapStart = 0, gapEnd = 0, rest = 0] = range.map(Number);
-  const gap = gapEnd - gapStart <= 131_072 ? pdf.toString('latin1', gapStart, gapEnd) : '';
-  if (gapEnd + rest !== pdf.length || !/^<[0-9a-f]+>$/i.test(gap))
-    return 'the PDF was changed after it was signed';
-  return {
-    content: Buffer.concat([pdf.subarray(0, gapStart), pdf.subarray(gapEnd)]),
-    cms: Buffer.from(gap.slice(1, -1), 'hex'),
-  };
-};
-
-const signerOf = ({ content, cms }: { content: Buffer; cms: Buffer }): X509Certificate | undefined => {
-  const signedData = childrenOf(childrenOf(childrenOf(fromDer(cms))[1])[0]);
-  const fields = childrenOf(childrenOf(signedData.at(-1))[0]);
-  const attributes = childrenOf(fields.find(isTagged));
-  const digest = toDer(attribute(oids.messageDigest, octets(sha256(content))));
-  const signature = fields[5]?.value;
-  if (typeof signature !== 'string' || !attributes.some((one) => toDer(one).equals(digest))) return undefined;
-  return childrenOf(signedData.find(isTagged))
-    .map((node) => new X509Certificate(toDer(node)))
-    .find(({ publicKey }) =>
-      verify('sha256', toDer(set(...attributes)), publicKey, Buffer.from(signature, 'binary')),
-    );
-};
-
-/**
- * Checks that one signature covers the whole of a PDF issued by this program, and returns the certificate that made it.
- * Whether that certificate is trusted is the caller's question.
- */
-export const checkPdfSignature = (pdf: Buffer): { signer: X509Certificate } | { problem: string } => {
-  const parts = signedParts(pdf);
-  if (typeof parts === 'string') return { problem: parts };
-  try {
-    const signer = signerOf(parts);
-    return signer ? { signer } : { problem: 'the PDF was changed after it was signed' };
-  } catch {
-    return { problem: 'the signature of the PDF cannot be read' };
-  }
 };

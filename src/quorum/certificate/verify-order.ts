@@ -1,16 +1,27 @@
 import { hash } from 'node:crypto';
-import { certificateHash, checkPdfSignature } from '../../platform/security/pades.ts';
+import { certificateHash } from '../../platform/security/pades.ts';
 import type { PublicJwks } from '../../platform/security/signing-keys.ts';
+import { checkIssuedPdf } from '../../platform/signed-pdf/issued-pdf.ts';
 import { parseInput } from '../input/parse.ts';
+import { type Certificate, verifyCertificate } from './certificate.ts';
 import { type Manifest, manifestFile, verifyManifest } from './manifest.ts';
 import { attachmentOf } from './pdf-attachments.ts';
 import { type Verification, verify } from './verify.ts';
 
 export type Refusal = { status: 'not_authentic'; code: string; message: string };
 
+/** A PDF without a manifest, as release 0.2 issued them. Anyone could have put other pages around its certificate. */
+type PagesNotChecked = {
+  status: 'pages_not_checked';
+  code: 'no_manifest';
+  message: string;
+  attached: { status: 'authentic'; kid: string; certificate: Certificate };
+};
+
 /** The result of checking all certificates of an order. Only `verified` means success. */
 export type OrderVerification =
   | Refusal
+  | PagesNotChecked
   | {
       status: Verification['status'];
       orderKey: string;
@@ -51,19 +62,32 @@ export const verifyParties = async (
   };
 };
 
+const verifyWithoutManifest = async (jwks: PublicJwks, pdf: Buffer): Promise<OrderVerification> => {
+  const message =
+    'the PDF has no manifest, so its pages cannot be checked. Releases up to 0.2 issued none: download it again';
+  const jws = attachmentOf(pdf, 'comprovante.jws');
+  if (jws === undefined) return refusal('no_manifest', message);
+  const signed = await verifyCertificate({ jwks }, jws);
+  if (!signed.valid) return refusal(signed.code, signed.message);
+  const { kid, certificate } = signed;
+  return {
+    status: 'pages_not_checked',
+    code: 'no_manifest',
+    message,
+    attached: { status: 'authentic', kid, certificate },
+  };
+};
+
 /**
  * Checks an order's PDF offline: that no byte has changed since the holder of one of the keys issued it, that each
  * party's attached input gives the certified decision, and that the attached reviews are the certified ones.
  */
-export const verifyDocument = async (jwks: PublicJwks, pdf: Buffer): Promise<OrderVerification> => {
-  const signature = checkPdfSignature(pdf);
+export const verifyDocument = async (jwks: PublicJwks, file: Buffer): Promise<OrderVerification> => {
+  const signature = await checkIssuedPdf(file);
   if ('problem' in signature) return refusal('bad_signature', signature.problem);
+  const pdf = signature.signed;
   const jws = attachmentOf(pdf, manifestFile);
-  if (jws === undefined)
-    return refusal(
-      'no_manifest',
-      'the PDF has no manifest, so its pages cannot be checked. Releases up to 0.2 issued none: download it again',
-    );
+  if (jws === undefined) return verifyWithoutManifest(jwks, pdf);
   const manifest = await verifyManifest(jwks, jws);
   if ('code' in manifest) return refusal(manifest.code, manifest.message);
   if (manifest.signer !== certificateHash(signature.signer))

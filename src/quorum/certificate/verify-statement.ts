@@ -1,6 +1,7 @@
 import { isZip } from '../../platform/files/zip.ts';
-import { certificateHash, checkPdfSignature } from '../../platform/security/pades.ts';
+import { certificateHash } from '../../platform/security/pades.ts';
 import { type PublicJwks, verifyJws } from '../../platform/security/signing-keys.ts';
+import { checkIssuedPdf } from '../../platform/signed-pdf/issued-pdf.ts';
 import { attachmentOf } from './pdf-attachments.ts';
 import {
   contentHash,
@@ -27,9 +28,9 @@ const readManifest = async (jwks: PublicJwks, jws: string): Promise<StatementVer
 };
 
 const verifyPdf = async (jwks: PublicJwks, pdf: Buffer): Promise<StatementVerification> => {
-  const signature = checkPdfSignature(pdf);
+  const signature = await checkIssuedPdf(pdf);
   if ('problem' in signature) return refusal('bad_signature', signature.problem);
-  const result = await readManifest(jwks, attachmentOf(pdf, statementFile) ?? '');
+  const result = await readManifest(jwks, attachmentOf(signature.signed, statementFile) ?? '');
   return 'statement' in result && result.statement.signer !== certificateHash(signature.signer)
     ? refusal('wrong_signer', "the PDF's signing certificate does not match the one in its manifest")
     : result;

@@ -59,7 +59,7 @@ An installation publishes its keys at /.well-known/jwks.json. This command makes
 cannot know whether the order was withdrawn later: the address printed in the PDF shows the current state.
 
 Exit codes: 0 verified (for a JWS without --input: the signature is valid), 1 not authentic, a different
-decision or an unknown engine, 2 a file is invalid or cannot be read.
+decision, an unknown engine or pages that cannot be checked, 2 a file is invalid or cannot be read.
 
 Examples:
   lastro quorum verify order.pdf --jwks jwks.json
@@ -169,6 +169,8 @@ const reportOf = (result: Result): string => {
   if ('parties' in result) return orderReport(result);
   if ('statement' in result) return statementReport(result);
   if (result.status === 'not_authentic') return `NOT AUTHENTIC (${result.code}): ${result.message}\n`;
+  if (result.status === 'pages_not_checked')
+    return `NOT VERIFIED: ${result.message}\n\nIts attached certificate:\n${reportOf(result.attached)}`;
   const { certificate, kid } = result;
   const about = [
     `order ${certificate.orderKey}, party ${certificate.party}, verdict ${certificate.output.verdict}`,

@@ -1,9 +1,11 @@
+import { hash } from 'node:crypto';
+import { PdfStream } from '@libpdf/core';
 import { pdfLimits } from '../contract.ts';
 import { Refusal, refusalOf } from '../refusal.ts';
 import { compareRevisions } from './compare.ts';
 import { checkCrossReferences, withoutRepeatedHybrid } from './cross-references.ts';
-import { type SignatureField, signatureOf, signaturesOf } from './fields.ts';
-import { loadRevision, type Revision } from './revision.ts';
+import { type SignatureField, signatureOf } from './fields.ts';
+import { loadRevision, type Revision, resetDecodingBudget } from './revision.ts';
 
 /** One incremental update. It follows everything that ends before `end`. */
 export type Update = {
@@ -82,8 +84,18 @@ export const updatesAfter = async (
   return updates;
 };
 
-/** Whether the file is its first `length` bytes plus updates that add no field and change no content. */
+const metadataOf = ({ pdf, catalog, get }: Revision): string => {
+  const stream = get(catalog, 'Metadata');
+  return JSON.stringify([pdf.getMetadata(), stream instanceof PdfStream && hash('sha256', stream.data)]);
+};
+
+/** Whether the file is its first `length` bytes plus updates that add no field, and change no content or metadata. */
 export const addsOnlyValidationData = async (file: Buffer, length: number): Promise<boolean> => {
-  const updates = await updatesAfter(file, length, signaturesOf(await loadRevision(file)));
-  return updates.length > 0 && updates.every(({ refusal, fields }) => !refusal && fields.length === 0);
+  resetDecodingBudget();
+  const updates = await updatesAfter(file, length, []);
+  return (
+    updates.length > 0 &&
+    updates.every(({ refusal, fields }) => !refusal && fields.length === 0) &&
+    metadataOf(await loadRevision(file, length)) === metadataOf(await loadRevision(file))
+  );
 };

@@ -1,0 +1,55 @@
+import { messageOf } from '../../shared/errors.ts';
+import type { Config } from '../config.ts';
+import { connectionsOf } from '../connections/connections.ts';
+import { Problem } from '../http/problem.ts';
+import type { ValidationData } from '../signed-pdf/long-term.ts';
+import type { SigningIdentity } from './pades.ts';
+
+export type TimestampSettings = Partial<
+  Pick<Config, 'LASTRO_CONNECTIONS' | 'SIGNATURE_TRUST' | 'SIGNATURE_REVOCATION'>
+>;
+
+export type Stamp = {
+  readonly token: Buffer;
+  /** The validation data that could not be found. Without it the PDF is of level B-T. */
+  readonly missing: ValidationData['missing'];
+  /** Appends the validation data to the signed PDF. */
+  readonly embed: (signed: Buffer) => Promise<Buffer>;
+};
+
+const unavailable = (reason: string, detail: string): Problem =>
+  new Problem('unavailable', `Cannot issue the PDF: ${detail}`, { members: { reason } });
+
+/**
+ * Timestamps the bank's signatures through the connection `signatures.timestamps`; undefined without one. The function
+ * throws the Problem `unavailable` if the authority fails, a certificate is revoked, or required data is missing.
+ */
+export const openDocumentTimestamps = async (
+  config: TimestampSettings,
+  { certificate, issuers }: SigningIdentity,
+): Promise<((signature: Buffer) => Promise<Stamp>) | undefined> => {
+  const connection = connectionsOf(config).signatures.timestamps;
+  if (!connection) return undefined;
+  const { openValidationData, requestTimestamp, withValidationData } = await import(
+    '../signed-pdf/long-term.ts'
+  );
+  const collect = openValidationData(config);
+  const own = [certificate, ...issuers].map(({ raw }) => raw);
+  return async (signature) => {
+    const token = await requestTimestamp(connection, signature).catch((error: unknown) => {
+      throw unavailable(
+        'timestamp_unavailable',
+        `the timestamp authority failed (${messageOf(error)}). Try again later, or remove signatures.timestamps from LASTRO_CONNECTIONS to issue PDFs without timestamps.`,
+      );
+    });
+    const data = await collect(own, token);
+    if (data.revoked.length > 0)
+      throw unavailable(
+        'document_certificate_invalid',
+        `the certificate of ${data.revoked.join(' and ')} is revoked. Replace it.`,
+      );
+    if (data.missing.length > 0 && config.SIGNATURE_REVOCATION === 'required')
+      throw unavailable('revocation_unavailable', `add ${data.missing.join(' and ')} to SIGNATURE_TRUST.`);
+    return { token, missing: data.missing, embed: (signed) => withValidationData(signed, data) };
+  };
+};

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { runMutations } from '../../../test/services/pdf-mutations.ts';
+import { checkPdf } from './check-pdf.ts';
+
+it('10,000 mutated PDFs cause no crash, no hang and no false result', { timeout: 900_000 }, async ({
+  annotate,
+}) => {
+  const counts = await runMutations(checkPdf, { runs: 10_000, seed: 2 });
+  await annotate(JSON.stringify(counts));
+  expect(Object.keys(counts)).toEqual(
+    expect.arrayContaining([
+      'valid',
+      'altered',
+      'bad_signature',
+      'bad_timestamp',
+      'changed_after',
+      'unreadable',
+    ]),
+  );
+});
