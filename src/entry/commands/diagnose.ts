@@ -21,6 +21,7 @@ import { checkDocumentCertificate } from '../doctor/document-certificate.ts';
 import { type Checks, type Finding, fail, ok, warn } from '../doctor/finding.ts';
 import { identityChecks } from '../doctor/identity-checks.ts';
 import { checkMandates } from '../doctor/mandate-checks.ts';
+import { signatureChecks } from '../doctor/signature-checks.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { listenError, servesPort } from '../ports.ts';
 import { checkRecovery } from '../recovery/diagnose.ts';
@@ -96,6 +97,7 @@ const checksFor = (config: Config): Partial<Record<Group, Checks>> & { data: Che
       disk: async () => diskFinding(await freeBytes(config.LASTRO_HOME)),
       'data version': () => checkDataVersion(config.LASTRO_HOME),
       ...(config.DOCUMENT_CERTIFICATE && { 'pdf certificate': () => checkDocumentCertificate(config) }),
+      ...signatureChecks(config),
       'table readers': () => checkTableReaders(config),
       mandates: () => checkMandates(config),
     },

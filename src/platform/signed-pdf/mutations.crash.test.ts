@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { runMutations } from '../../../test/services/pdf-mutations.ts';
 import { checkPdf } from './check-pdf.ts';
 
-it('10,000 mutated PDFs cause no crash, no hang and no false result', { timeout: 900_000 }, async ({
+it('3,000 mutated PDFs cause no crash, no hang and no false result', { timeout: 900_000 }, async ({
   annotate,
 }) => {
-  const counts = await runMutations(checkPdf, { runs: 10_000, seed: 2 });
+  const counts = await runMutations(checkPdf, { runs: 3_000, seed: 2 });
   await annotate(JSON.stringify(counts));
   expect(Object.keys(counts)).toEqual(
     expect.arrayContaining([

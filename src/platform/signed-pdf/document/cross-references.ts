@@ -31,7 +31,7 @@ const tableEntries = (table: string): [number, Entry][] => {
 
 const streamEntries = ({ list, get }: Revision, stream: PdfStream): [number, Entry][] => {
   const numbers = (key: string): number[] => list(stream, key).map((item) => numberOf(item) ?? 0);
-  const widths = numbers('W');
+  const widths = [...(stream.getArray('W') ?? [])].map((item) => numberOf(item) ?? 0);
   const index = stream.has('Index') ? numbers('Index') : [0, numberOf(get(stream, 'Size')) ?? 0];
   const data = Buffer.from(stream.getDecodedData());
   const entries: [number, Entry][] = [];

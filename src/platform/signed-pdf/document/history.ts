@@ -5,7 +5,8 @@ import { Refusal, refusalOf } from '../refusal.ts';
 import { compareRevisions } from './compare.ts';
 import { checkCrossReferences, withoutRepeatedHybrid } from './cross-references.ts';
 import { type SignatureField, signatureOf } from './fields.ts';
-import { loadRevision, type Revision, resetDecodingBudget } from './revision.ts';
+import { loadRevision, type Revision } from './revision.ts';
+import { resetDecodingBudget } from './stream-decoding.ts';
 
 /** One incremental update. It follows everything that ends before `end`. */
 export type Update = {

@@ -1,7 +1,6 @@
-import { inflateSync } from 'node:zlib';
-import { PDF, PdfArray, PdfDict, PdfName, type PdfObject, PdfRef, PdfStream } from '@libpdf/core';
-import { pdfLimits } from '../contract.ts';
+import { PDF, PdfArray, PdfDict, type PdfObject, PdfRef } from '@libpdf/core';
 import { Refusal } from '../refusal.ts';
+import './stream-decoding.ts';
 
 /** A PDF as it was when the file ended at `end`. */
 export type Revision = {
@@ -24,52 +23,6 @@ export const textOf = (value: PdfObject | undefined): string | undefined =>
   value?.type === 'string' ? value.asString() : undefined;
 export const keysOf = (value: PdfObject | undefined): string[] =>
   value instanceof PdfDict ? [...value.keys()].map((key) => key.value) : [];
-
-/** How much each filter can expand its input at most. Image filters are never needed. */
-const expansions: Readonly<Record<string, number>> = {
-  ASCIIHexDecode: 1,
-  ASCII85Decode: 4,
-  RunLengthDecode: 64,
-  LZWDecode: 2_800,
-};
-
-const decodedSize = (filter: string, data: Uint8Array): number => {
-  if (filter !== 'FlateDecode') return data.length * (expansions[filter] ?? Number.POSITIVE_INFINITY);
-  try {
-    // The flush mode accepts a stream that lacks its checksum, as the library does.
-    return inflateSync(data, { maxOutputLength: pdfLimits.streamBytes, finishFlush: 2 }).length;
-  } catch (error) {
-    if (error instanceof RangeError) return Number.POSITIVE_INFINITY;
-    throw error;
-  }
-};
-
-let decodedBytes = 0;
-
-/** Starts the count of decoded bytes for a new file. A thread checks one file at a time. */
-export const resetDecodingBudget = (): void => {
-  decodedBytes = 0;
-};
-
-// The library decodes streams without a limit, and buffers do not count towards a thread's heap limit. It has no hook
-// for this, so its decoder is wrapped: each filter's output is measured before the library produces it.
-const decode = PdfStream.prototype.getDecodedData;
-PdfStream.prototype.getDecodedData = function (this: PdfStream): Uint8Array {
-  const listOf = (value: PdfObject | undefined) =>
-    value instanceof PdfArray ? [...value] : value ? [value] : [];
-  const parameters = listOf(this.get('DecodeParms'));
-  return listOf(this.get('Filter')).reduce((data, filter, index) => {
-    const size = decodedSize(nameOf(filter) ?? '', data);
-    decodedBytes += Math.min(size, pdfLimits.streamBytes);
-    if (size > pdfLimits.streamBytes || decodedBytes > pdfLimits.decodedBytes)
-      throw new Refusal('limit_exceeded', 'The compressed data of the PDF expands beyond the limit.');
-    const step = PdfStream.fromDict(
-      { Filter: filter, DecodeParms: parameters[index] ?? PdfName.of('') },
-      data,
-    );
-    return decode.call(step);
-  }, this.data);
-};
 
 /** Parses the file up to `end`, without repairing it: readers repair in different ways. */
 export const loadRevision = async (file: Buffer, end = file.length): Promise<Revision> => {
