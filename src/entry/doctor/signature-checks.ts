@@ -3,7 +3,7 @@ import { connectionsOf } from '../../platform/connections/connections.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
-const docs = 'See docs/signatures.md.';
+const docs = 'See docs/signature-check.md.';
 
 const checkTrustStore = async (config: Config, path: string, now: Date): Promise<Finding> => {
   const [{ readTrustStore }, { summaryOf }] = await Promise.all([
