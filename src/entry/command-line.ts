@@ -5,7 +5,6 @@ import { useProxy } from '../platform/proxy.ts';
 import { firstError } from '../shared/errors.ts';
 import { type OpenCliContext, openCliContext } from './commands/context.ts';
 import { commandGroups, commandSections } from './commands/groups.ts';
-import { misspeltSettings } from './installation/misspelt-settings.ts';
 import { version } from './version.ts';
 
 const helpForAll = (): Command => {
@@ -53,15 +52,12 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
     const name = args[0] ?? '';
     const group = Object.hasOwn(commandGroups, name) ? commandGroups[name] : undefined;
     const program = group ? newProgram() : helpForAll();
-    if (group) (await group.load()).register(program, context);
+    if (group) (await group.load(args[1])).register(program, context);
     if (args.length === 0) {
       proc.stderr.write(program.helpInformation());
       return 2;
     }
-    program.hook('preAction', async (_, command) => {
-      for (const warning of misspeltSettings(proc.env)) proc.stderr.write(`lastro: warning: ${warning}\n`);
-      await context.begin(commandPath(command));
-    });
+    program.hook('preAction', (_, command) => context.begin(commandPath(command)));
     program.hook('postAction', async (_, command) => {
       if (journalling.test(commandPath(command))) await publishChanges(context);
     });

@@ -1,7 +1,6 @@
 import type { Pool } from 'pg';
 import type { CliContext } from '../../platform/cli/context.ts';
-import { parseConfig } from '../../platform/config.ts';
-import { trustConfiguredAuthorities } from '../../platform/connections/authorities.ts';
+import type { Config } from '../../platform/config.ts';
 import { mayCreateDatabase, requireBackupStore } from '../installation/existing.ts';
 
 const port = (env: NodeJS.ProcessEnv): string => env['LASTRO_SANDBOX_PORT'] || '8081';
@@ -19,6 +18,9 @@ const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   };
 };
 
+/** Commands that only compute from their input. They do not load the settings' schema, which takes longer than they do. */
+const readsNoSettings = /^quorum (decide|explain|lint|new|replay)$/;
+
 /** Whether a command uses the configuration folder. The others must work while the folder is broken. */
 const usesConfigFolder = (command: string, source: string): boolean =>
   !/^(down|completion|config docs|secrets new)$/.test(command) &&
@@ -28,6 +30,7 @@ const usesConfigFolder = (command: string, source: string): boolean =>
 /** Adds the settings of the configuration folder to each of the environments, for this process and its children. */
 const applyConfigFolder = async (env: NodeJS.ProcessEnv, inherited: NodeJS.ProcessEnv): Promise<void> => {
   const { configFolderSettings } = await import('../installation/config-folder.ts');
+  const { trustConfiguredAuthorities } = await import('../../platform/connections/authorities.ts');
   const settings = await configFolderSettings(env);
   for (const each of [env, inherited]) Object.assign(each, settings);
   trustConfiguredAuthorities(settings);
@@ -35,7 +38,7 @@ const applyConfigFolder = async (env: NodeJS.ProcessEnv, inherited: NodeJS.Proce
 
 export type OpenCliContext = CliContext & {
   /**
-   * Records the command that is about to run, such as `mandates apply`, and reads the configuration folder.
+   * Records the command that is about to run, such as `mandates apply`, and loads the settings and the configuration folder.
    * @throws ExpectedError if that folder cannot be used, or the command needs a backup store and there is none
    */
   readonly begin: (command: string) => Promise<void>;
@@ -72,22 +75,30 @@ export const openCliContext = (proc: NodeJS.Process): OpenCliContext => {
   const env = withSandbox(proc.env);
   let opened: Promise<{ pool: Pool; close: () => Promise<void> }> | undefined;
   let command = '';
+  let readConfig = (): Config => {
+    throw new Error(`the settings are not loaded for \`lastro ${command}\``);
+  };
   return {
     begin: async (name) => {
       command = name;
+      if (readsNoSettings.test(name)) return;
+      const { parseConfig } = await import('../../platform/config.ts');
+      const { misspeltSettings } = await import('../installation/misspelt-settings.ts');
+      readConfig = () => parseConfig(env);
+      for (const warning of misspeltSettings(proc.env)) proc.stderr.write(`lastro: warning: ${warning}\n`);
       const source = env['LASTRO_CONFIG'];
       if (source && usesConfigFolder(name, source)) await applyConfigFolder(env, proc.env);
-      requireBackupStore(command, () => parseConfig(env));
+      requireBackupStore(command, readConfig);
     },
     env,
     stdin: proc.stdin,
     stdout: proc.stdout,
     stderr: proc.stderr,
     signal: abort.signal,
-    config: () => parseConfig(env),
+    config: () => readConfig(),
     postgres: async () => {
       opened ??= import('./postgres.ts').then(({ openCommandPostgres }) => {
-        const config = parseConfig(env);
+        const config = readConfig();
         const mustExist = !mayCreateDatabase(command, config);
         return openCommandPostgres(config, proc.stderr, undefined, { mustExist });
       });

@@ -1,0 +1,64 @@
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+
+const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+
+const recorder = `
+  import { writeSync } from 'node:fs';
+  import { registerHooks } from 'node:module';
+  registerHooks({ load: (url, context, next) => (writeSync(3, url + '\\n'), next(url, context)) });`;
+
+/** Runs a command, and returns the number of Lastro's modules and the libraries that it loaded. */
+const loadedBy = (args: string[]) => {
+  const { output } = spawnSync(
+    process.execPath,
+    ['--import', `data:text/javascript,${encodeURIComponent(recorder)}`, pathOf('lastro.ts'), ...args],
+    {
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+      encoding: 'utf8',
+      env: { ...process.env, LASTRO_HOME: '/nowhere/lastro' },
+    },
+  );
+  const files = (output[3] ?? '').split('\n').filter((url) => url.startsWith('file:'));
+  const libraries = files.flatMap((url) => /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(url)?.[1] ?? []);
+  return {
+    text: `${output[1]}${output[2]}`,
+    own: files.length - libraries.length,
+    libraries: new Set(libraries),
+  };
+};
+
+const heavy = ['zod', 'pg', 'jose', 'fastify', 'undici', 'piscina', 'oidc-provider', '@duckdb/node-api'];
+
+it.each([
+  { args: ['--version'], prints: /^\d+\.\d+/, maxOwn: 25, needs: [] },
+  { args: ['--help'], prints: /Order desk/, maxOwn: 25, needs: [] },
+  {
+    args: ['token', '--area', 'CRD01', '--scope', 'none'],
+    prints: /unknown scope/,
+    maxOwn: 65,
+    needs: ['zod'],
+  },
+  {
+    args: ['quorum', 'decide', pathOf('../../examples/quorum/case.json')],
+    prints: /"verdict"/,
+    maxOwn: 100,
+    needs: ['zod'],
+  },
+  {
+    args: ['sql', 'select 41 + 1'],
+    prints: /42/,
+    maxOwn: 175,
+    needs: ['zod', 'pg', 'jose', '@duckdb/node-api'],
+  },
+])(
+  'lastro $args.0 loads at most $maxOwn of its own modules and only the listed large libraries',
+  (command) => {
+    const { text, own, libraries } = loadedBy(command.args);
+    expect(text).toMatch(command.prints);
+    expect(own).toBeGreaterThan(5);
+    expect(own).toBeLessThanOrEqual(command.maxOwn);
+    expect(heavy.filter((name) => libraries.has(name))).toEqual(command.needs);
+  },
+);
