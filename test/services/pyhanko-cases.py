@@ -93,7 +93,7 @@ def build(case):
 
 def accepts(signature, policy):
     context = ValidationContext(
-        trust_roots=[certificate('root')], other_certs=[certificate('ca')], crls=crls, revocation_mode='hard-fail'
+        trust_roots=[certificate('root')], other_certs=[certificate('ca')], crls=crls, revocation_mode='require'
     )
     try:
         return validate_pdf_signature(signature, context, **policy).bottom_line
