@@ -112,6 +112,8 @@ export type Representative = {
   name: string;
   /** A company that signs through its own representatives, under the rules that are `for` it. */
   company?: true;
+  /** The instants at which a stored mandate revokes the representative's grants. Only the wording depends on them. */
+  revokedAt?: string[];
   /**
    * The representative's reservations. `usedCents` is null here, because Lastro computes the usage of period
    * limits.

@@ -3,7 +3,7 @@ import type { Rule } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
 import { type Compiled, compile } from './compile.ts';
 import { type Part, partsOf, type Versioned } from './holdings.ts';
-import { mandatoryPeople, reservationsOf, termAsReservation } from './members.ts';
+import { grantTermOf, mandatoryPeople, reservationsOf, termAsReservation } from './members.ts';
 import { type Company, documentOf, type Representative } from './schema.ts';
 
 export type { Versioned };
@@ -27,6 +27,13 @@ const unreadFor = (cnpj: string, index: number, text: string): Rule => ({
   for: cnpj,
   text,
 });
+
+const revocationsOf = (
+  grants: readonly { content: Company; entry: Representative }[],
+): Pick<Signer, 'revokedAt'> => {
+  const revokedAt = grants.flatMap(({ content, entry }) => grantTermOf(content, entry).revokedAt ?? []);
+  return revokedAt.length > 0 ? { revokedAt } : {};
+};
 
 /** Compiles a company with the `stored` mandates of the companies that represent it. */
 export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned> = new Map()): Mandate => {
@@ -69,6 +76,7 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
           ...(isSingle(entry) || mandatory.has(entry) ? reservationsOf(entry) : []),
           ...(mandatory.has(entry) ? termAsReservation(content, entry) : []),
         ]),
+        ...revocationsOf(own),
         ...(own[0]?.entry.cnpj !== undefined && { company: true as const }),
       }),
     ),

@@ -92,6 +92,7 @@ export const companyInput = (
     context: {
       ...base.context,
       ...(powers.groupNames && { groupNames: powers.groupNames }),
+      ...revocationsOf(powers, idOf),
       ...(powers.isUnknown && { unknownCompany: true }),
     },
     ...(powers.version ? { version: powers.version } : {}),
@@ -127,6 +128,14 @@ export const companyInput = (
   const valid = own.filter((settlement) => namesOnlyKnown(asked, settlement));
   const reviewed = applyResolutions(withApprovedFacts(asked, approvals, facts), valid);
   return withPrecedence(reuseAnswers(reviewed, approvals, facts), powers.precedence);
+};
+
+/** Lets the explanation tell a revocation from the end of a term. */
+const revocationsOf = ({ representatives }: PartyPowers, idOf: PersonIds): QuorumInput['context'] => {
+  const revoked = representatives.flatMap(({ document, revokedAt }) =>
+    revokedAt ? [[idOf(document), revokedAt]] : [],
+  );
+  return revoked.length > 0 ? { revocations: Object.fromEntries(revoked) } : {};
 };
 
 /** Returns reservations for a representative whose personal record shows death or incapacity. */

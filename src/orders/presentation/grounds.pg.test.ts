@@ -153,6 +153,8 @@ describe('a revoked instrument', () => {
     ]);
     await approve(change);
     expect(combinationsOf(await desk.read(late))).toEqual(['A']);
+    const notes = (await desk.read(late)).parties[0]?.people.flatMap(({ impediments }) => impediments);
+    expect(notes).toEqual([expect.stringMatching(/^Poderes revogados em \d/)]);
     expect(reasonsOf(await desk.sign(late, 'P', at))).toEqual(['no_power']);
     expect((await desk.sign(early, 'P', new Date(at.getTime() - 1))).signingState).toBe('signed');
     expect((await propose(company)).body.records).toMatchObject([

@@ -15,6 +15,7 @@ import {
   nested,
   printable,
   returnOf,
+  revokedText,
   sentence,
 } from './facts.ts';
 import { type ExplainedPerson, explainedPeople, peopleSections } from './people.ts';
@@ -304,7 +305,9 @@ const lapsedLines = (facts: Facts): string[] => {
   if (output.verdict === 'quorum') return [];
   const renewals = full.nearest.flatMap(({ repairs }) =>
     repairs.flatMap((repair) =>
-      repair.action === 'renew_membership' && returnOf(facts, repair.group, repair.person) === undefined
+      repair.action === 'renew_membership' &&
+      (returnOf(facts, repair.group, repair.person) ?? revokedText(facts, repair.group, repair.person)) ===
+        undefined
         ? [
             words.lapsed({
               person: person(repair.person),

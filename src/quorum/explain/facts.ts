@@ -54,6 +54,26 @@ const membershipOf = ({ input }: Facts, group: string, person: string) => {
   return own.find((member) => isInside(member, input.at)) ?? ended[0];
 };
 
+/** Says that a person's powers were revoked, if `context.revocations` lists this past end for them. */
+export const revocationText = (
+  { input, words }: Facts,
+  person: string,
+  end: string | null | undefined,
+): string | undefined => {
+  const { revocations } = input.context ?? {};
+  const own: unknown =
+    typeof revocations === 'object' && revocations !== null && Reflect.get(revocations, person);
+  const isRevoked =
+    end != null && Array.isArray(own) && own.includes(end) && compareTexts(end, input.at) <= 0;
+  return isRevoked ? words.revoked(words.instant(end)) : undefined;
+};
+
+/** The same for a membership that has ended. */
+export const revokedText = (facts: Facts, group: string, person: string): string | undefined => {
+  const member = membershipOf(facts, group, person);
+  return revocationText(facts, person, (member?.extension ?? member)?.to);
+};
+
 /** The last day of a term that ended. */
 export const endOf = (facts: Facts, group: string, person: string): string =>
   facts.words.lastDay(membershipOf(facts, group, person)?.to ?? '');

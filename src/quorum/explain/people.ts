@@ -2,7 +2,18 @@ import { groupBy } from '../../shared/group-by.ts';
 import type { QuorumOutput } from '../contract.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
 import type { Facts, Section } from './facts.ts';
-import { amountText, bullet, endOf, nested, printable, reservationOf, returnOf, sentence } from './facts.ts';
+import {
+  amountText,
+  bullet,
+  endOf,
+  nested,
+  printable,
+  reservationOf,
+  returnOf,
+  revocationText,
+  revokedText,
+  sentence,
+} from './facts.ts';
 import type { PresentedPerson } from './presentation-schema.ts';
 import { isOfAttorneys, type RowWording } from './row-wording.ts';
 
@@ -78,14 +89,15 @@ const impairedMemberships = (facts: Facts): Membership[] => {
   return (facts.full.memberships ?? []).filter(({ group }) => groups.has(group));
 };
 
-/** A term that ended and resumes on a known date is a leave of absence. */
-const leaveText = (
+/** Words a term that did not simply expire: it was revoked, or it resumes on a known date and is a leave of absence. */
+const absenceText = (
   facts: Facts,
   { group, person }: Pick<Membership, 'group' | 'person'>,
   code: string,
 ): string | undefined => {
-  const back = code === 'ended' ? returnOf(facts, group, person) : undefined;
-  return back === undefined ? undefined : facts.words.onLeave(facts.words.lastDay(back));
+  if (code !== 'ended') return undefined;
+  const back = returnOf(facts, group, person);
+  return revokedText(facts, group, person) ?? (back && facts.words.onLeave(facts.words.lastDay(back)));
 };
 
 const membershipLines = (facts: Facts): string[] =>
@@ -95,7 +107,7 @@ const membershipLines = (facts: Facts): string[] =>
       nested(
         'reservation' in reason
           ? `${reservationText(facts, { person, group }, reason.reservation)}.`
-          : `${leaveText(facts, { group, person }, reason.code) ?? facts.words.membershipReason[reason.code](endOf(facts, group, person))}.`,
+          : `${absenceText(facts, { group, person }, reason.code) ?? facts.words.membershipReason[reason.code](endOf(facts, group, person))}.`,
       ),
     ),
   ]);
@@ -106,11 +118,12 @@ export type ExplainedPerson = { groups: string[]; impediments: string[] };
 /** Returns the explanation's facts by person id, for display in table rows. */
 export const explainedPeople = (facts: Facts, rows: RowWording): Record<string, ExplainedPerson> => {
   const { words, input } = facts;
-  const reservation = (owner: { person: string; group?: string }, index: number): string =>
-    rows.reservation(words, reservationOf(facts, owner, index), {
-      at: input.at,
-      isAttorney: groups.get(owner.person)?.map(facts.group).every(isOfAttorneys) ?? false,
-    });
+  const reservation = (owner: { person: string; group?: string }, index: number): string => {
+    const found = reservationOf(facts, owner, index);
+    const revoked = found.kind === 'validity' && revocationText(facts, owner.person, found.to);
+    const isAttorney = groups.get(owner.person)?.map(facts.group).every(isOfAttorneys) ?? false;
+    return revoked ? sentence(revoked) : rows.reservation(words, found, { at: input.at, isAttorney });
+  };
   const impaired = groupBy(impairedMemberships(facts), ({ person }) => person);
   const groups = new Map<string, string[]>();
   for (const { id, members } of facts.input.groups)
@@ -134,7 +147,7 @@ export const explainedPeople = (facts: Facts, rows: RowWording): Record<string, 
               'reservation' in reason
                 ? reservation({ person, group }, reason.reservation)
                 : sentence(
-                    leaveText(facts, { group, person }, reason.code) ??
+                    absenceText(facts, { group, person }, reason.code) ??
                       rows.term[reason.code](facts.group(group), endOf(facts, group, person)),
                   ),
             ),

@@ -1,5 +1,5 @@
 import type { QuorumOutput, Repair } from '../contract.ts';
-import { amountText, type Facts, reservationOf, returnOf, sentence } from './facts.ts';
+import { amountText, type Facts, reservationOf, returnOf, revokedText, sentence } from './facts.ts';
 import type { RowWording } from './row-wording.ts';
 
 /** One way to a quorum: the steps, and who can sign afterwards. `person` is null if a document is missing. */
@@ -26,6 +26,8 @@ const repairText = (facts: Facts, repair: Repair, rows: RowWording | undefined):
       : words.repair(repair, name, words.reservation(reservation));
   }
   if (!('group' in repair)) return words.repair(repair, name, '');
+  if (repair.action === 'renew_membership' && revokedText(facts, repair.group, repair.person))
+    return words.grantAgain(name, facts.group(repair.group));
   const back =
     repair.action === 'renew_membership' ? returnOf(facts, repair.group, repair.person) : undefined;
   return back === undefined

@@ -125,6 +125,8 @@ export const english: Wording = {
     unconfirmed: (end) => `ended on ${end} and may have been renewed; confirmation is required`,
     source: () => 'the source power of attorney is not fully valid',
   },
+  revoked: (when) => `powers revoked on ${when}`,
+  grantAgain: (name, group) => `record new minutes or a new power of attorney for ${name} in group ${group}`,
   onLeave: (lastDay) => `on leave until ${lastDay}`,
   awaitReturn: (name, day) => `wait for ${name} to return on ${day}`,
   inGroup: (person, group) => `${person}, group ${group}`,

@@ -152,6 +152,9 @@ export const ptBr = {
     unconfirmed: (end: string) => `terminou em ${end} e pode ter sido prorrogado; falta confirmar`,
     source: (_end: string) => 'a procuração de que este depende não vale, ou não vale por inteiro',
   },
+  revoked: (when: string) => `poderes revogados em ${when}`,
+  grantAgain: (name: string, group: string) =>
+    `registrar nova ata ou procuração para ${name} no grupo ${group}`,
   onLeave: (lastDay: string) => `pessoa afastada até ${lastDay}`,
   awaitReturn: (name: string, day: string) => `aguardar a volta de ${name}, em ${day}`,
   inGroup: (person: string, group: string) => `${person}, grupo ${group}`,
