@@ -13,6 +13,7 @@ import {
   openPage,
 } from './chromium/fixture.ts';
 import { formatTests } from './chromium/formats.ts';
+import { groundTests } from './chromium/grounds.ts';
 import { journeyTests, outageTests } from './chromium/journeys.ts';
 import { dutyByKeyboardTests, orderByKeyboardTests } from './chromium/keyboard.ts';
 import { laboratoryTests } from './chromium/laboratory.ts';
@@ -54,6 +55,7 @@ describe.skipIf(missing !== undefined)(
     dataTests();
     companyTests();
     workListTests();
+    groundTests();
     // Last, because it starts alert evaluation, which adds load.
     outageTests();
   },

@@ -57,6 +57,7 @@ export const openFixture = async (): Promise<void> => {
     env: {
       AWS_ENDPOINT_URL_DYNAMODB: table.url,
       PORTAL_SCOPE,
+      MANDATES_FIRST: 'true',
       WEBHOOK_ALLOW_PRIVATE: 'true',
       // Disable automatic redrives, so that dead jobs stay until a user resends them.
       ALERT_ACTIONS: 'off',

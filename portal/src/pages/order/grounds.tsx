@@ -37,7 +37,7 @@ export const Grounds = ({ party }: { party: OrderParty }) => {
       title={party.role === 'guarantor' ? `Origem dos poderes: ${partyName(party)}` : 'Origem dos poderes'}
     >
       {grounds.map(({ company, text, citations }, index) => (
-        <div key={`${company} ${String(index)}`}>
+        <div className="ground" key={`${company} ${String(index)}`}>
           <p className="soft">{text}</p>
           {citations.length > 0 && (
             <Table

@@ -8,6 +8,7 @@ import { type Column, Table } from '../../parts/table.tsx';
 import { remedyText } from '../../words/decision.ts';
 import { partyName, rejectionWords } from '../../words/words.ts';
 import { Grounds } from './grounds.tsx';
+import './party-section.css';
 
 /** Maximum number of signer combinations shown as columns. The rest are listed below the table. */
 const maxOptions = 5;
