@@ -5,6 +5,7 @@ import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import { amount } from '../../src/mandates/model/fields.ts';
 import { companySchema, signersOf } from '../../src/mandates/model/schema.ts';
+import { statesOf } from '../../src/mandates/view/ends.ts';
 import {
   choicesOf,
   companyFields,
@@ -15,7 +16,13 @@ import {
   withInstrument,
   withRow,
 } from '../src/pages/companies/editor/company-form.ts';
-import { endedWith, replaced, revoked, successorOf } from '../src/pages/companies/editor/revocation.ts';
+import {
+  endedWith,
+  replaced,
+  revoked,
+  successorOf,
+  type Target,
+} from '../src/pages/companies/editor/revocation.ts';
 import {
   edit,
   type Field,
@@ -147,6 +154,17 @@ describe('editing an entry', () => {
     });
   });
 
+  it('suggests roles that the rule does not name yet for new seats', () => {
+    const { rows } = tables.rules.fields.find(({ name }) => name === 'signers') as Field;
+    const [first, second] = [1, 2].map((id) => newRow(rows?.fields ?? [], id)) as [Row, Row];
+    const [seat] = rowsIn(first.values, 'roles') as [Row];
+    const chosen = withValue(first, 'roles', [withValue(seat, 'role', 'diretor')]);
+    expect(edited('rules', 3, { kind: 'signers' })).toMatchObject({ signers: [{ diretor: 1 }] });
+    expect(edited('rules', 0, { signers: [chosen, second] })).toMatchObject({
+      signers: [{ diretor: 1 }, { procurador: 1 }],
+    });
+  });
+
   it.each([{ upTo: '1.50' }, { weight: 'três' }])(
     'sends the unreadable %j for the API to refuse',
     (typed) => {
@@ -192,23 +210,30 @@ describe('revoking and replacing', () => {
     approvals: [],
   };
 
+  const viewOf = (company: MandateCompany) => ({
+    record: company,
+    states: statesOf(companySchema.parse(company), new Date('2026-05-10T17:00:00Z')),
+  });
+  const endedBy = (target: Target) =>
+    endedWith(viewOf(record), target, viewOf(revoked(record, target, '2026-05-10T17:00:00Z')).states);
+
   it('lists what is delegated from an instrument or a grant, at any depth', () => {
-    const { instruments, people, rules } = endedWith(record, { list: 'instruments', index: 0 });
+    const { instruments, people, rules } = endedBy({ list: 'instruments', index: 0 });
     expect([instruments, people, rules]).toEqual([
       record.instruments?.slice(1),
       record.people?.slice(1),
       record.rules,
     ]);
-    expect(endedWith(record, { list: 'people', index: 1 }).people).toEqual(record.people?.slice(2));
-    expect(endedWith(record, { list: 'people', index: 0 }).people).toEqual([]);
+    expect(endedBy({ list: 'people', index: 1 }).people).toEqual(record.people?.slice(2));
+    expect(endedBy({ list: 'people', index: 0 }).people).toEqual([]);
   });
 
   it.each([
     ['2026-05-10', '2026-05-10T17:00:00.000Z'],
     ['2026-06-01', '2026-06-01T00:00:00-03:00'],
   ])('gives the office, but no contact details, to a successor from %s', (from, at) => {
-    const office = successorOf(record, record.people?.[1] as MandateRepresentative, '2026-05-10');
-    const successor = { ...office, cpf: caio, name: 'Caio', from };
+    const office = successorOf(viewOf(record), 1, '2026-05-10');
+    const successor = { ...office, cpf: caio, name: 'Caio', from } as MandateRepresentative;
     expect(replaced(record, 1, { successor, now: new Date('2026-05-10T17:00:00Z') }).people).toEqual([
       ...(revoked(record, { list: 'people', index: 1 }, at).people ?? []),
       {

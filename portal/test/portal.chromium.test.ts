@@ -14,6 +14,7 @@ import {
 } from './chromium/fixture.ts';
 import { formatTests } from './chromium/formats.ts';
 import { groundTests } from './chromium/grounds.ts';
+import { instrumentTests } from './chromium/instruments.ts';
 import { journeyTests, outageTests } from './chromium/journeys.ts';
 import { dutyByKeyboardTests, orderByKeyboardTests } from './chromium/keyboard.ts';
 import { laboratoryTests } from './chromium/laboratory.ts';
@@ -56,6 +57,7 @@ describe.skipIf(missing !== undefined)(
     companyTests();
     workListTests();
     groundTests();
+    instrumentTests();
     // Last, because it starts alert evaluation, which adds load.
     outageTests();
   },

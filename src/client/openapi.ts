@@ -3298,6 +3298,12 @@ export type Api = {
       signing: SigningRow[];
       mergedSigning: MergedSigningRow[];
       isWhole: boolean;
+      states: {
+        people: MandateEntryState[];
+        instruments: MandateEntryState[];
+        rules: MandateEntryState[];
+        approvals: MandateEntryState[];
+      };
     };
   };
   'GET /v1/mandates/changes/{changeId}': { answer: MandateChange };

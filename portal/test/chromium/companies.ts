@@ -5,7 +5,7 @@ import { pdfOf } from '../../../test/services/mandates.ts';
 import { as, button, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
 const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: pdfOf(name) });
-const box = (name: string) => page.getByRole('group', { name, exact: true });
+export const box = (name: string) => page.getByRole('group', { name, exact: true });
 
 const bySeats = async (rule: string, role: string): Promise<void> => {
   await box(rule).getByLabel('O que a cláusula diz').selectOption('Montar com cargos e quantidades');
@@ -20,7 +20,7 @@ const propose = async (): Promise<string> => {
   return new URL(page.url()).pathname.replace('/portal', '');
 };
 
-const approve = async (change: string): Promise<void> => {
+export const approve = async (change: string): Promise<void> => {
   await as('Bruno Tavares', change);
   await button('Aprovar alteração').click();
   await page.getByText('Aprovada por Bruno Tavares').waitFor();

@@ -11,6 +11,7 @@ import { checkEntry } from '../model/check.ts';
 import { companySchema } from '../model/schema.ts';
 import { readHoldings, readVersionAt } from '../store/records.ts';
 import { overviewOf, readKeyNames } from '../view/company.ts';
+import { statesOf } from '../view/ends.ts';
 import { companyExample } from '../view/examples.ts';
 import { companyViewSchema } from '../view/schema.ts';
 import { requireStaff } from './access.ts';
@@ -19,12 +20,13 @@ import { invalid } from './proposal.ts';
 import { mandateTemplates, templateSchema } from './templates.ts';
 
 const operation = operationsOf('mandates');
+const noStates = { instruments: [], people: [], rules: [], approvals: [] };
 
 /** What an editor needs while a company's record is being written. Nothing is stored. */
 export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
   app.get(
     '/v1/mandates/templates',
-    operation('mandates:write', {
+    operation('mandates:read', {
       response: {
         200: z
           .object({ items: z.array(templateSchema) })
@@ -46,8 +48,10 @@ export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
           body: z.strictObject({ company: companySchema }).meta({ examples: [{ company: companyExample }] }),
           response: {
             200: companyViewSchema
-              .pick({ names: true, signing: true, mergedSigning: true, isWhole: true })
-              .meta({ examples: [{ names: {}, signing: [], mergedSigning: [], isWhole: true }] }),
+              .pick({ names: true, signing: true, mergedSigning: true, isWhole: true, states: true })
+              .meta({
+                examples: [{ names: {}, signing: [], mergedSigning: [], isWhole: true, states: noStates }],
+              }),
           },
           operationId: 'previewMandateSigning',
           summary: 'Show who could sign today under a company record, without storing it',
@@ -69,7 +73,13 @@ export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
       await auditReads(deps, request, [...holdings.keys()]);
       const caller = callerKey(principalOf(request));
       const { signing, mergedSigning, isWhole } = await overviewOf(own, holdings, deps.clock(), caller);
-      return { names: await readKeyNames(deps.db), signing, mergedSigning, isWhole };
+      return {
+        names: await readKeyNames(deps.db),
+        signing,
+        mergedSigning,
+        isWhole,
+        states: statesOf(own.content, deps.clock()),
+      };
     },
   );
 };

@@ -15,6 +15,7 @@ import { companyWarnings } from '../model/warnings.ts';
 import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
 import { namesOf } from '../view/company.ts';
 import type { Preview } from '../view/schema.ts';
+import { instrumentWords } from '../view/words.ts';
 import {
   type Compared,
   compareArea,
@@ -253,12 +254,15 @@ const companyImpact = async (
     [after.cnpj],
   );
   return {
-    names: Object.fromEntries(
-      [old, next].flatMap(({ representatives, facts }) => [
+    names: Object.fromEntries([
+      ...[before, after]
+        .flatMap((one) => one?.instruments ?? [])
+        .map((one) => [`instrument ${one.id}`, instrumentWords(one)]),
+      ...[old, next].flatMap(({ representatives, facts }) => [
         ...representatives.map(({ document, name }) => [document, name]),
         ...facts.map(({ id, text = id }) => [id, text]),
       ]),
-    ),
+    ]),
     namedPowers: namedPowers(
       [earlier, input].flatMap(({ groups, rules, people }) => [groups, rules, people]),
     ),

@@ -32,7 +32,7 @@ import { InstrumentBoxes } from './editor/instrument-boxes.tsx';
 import { useOffered } from './editor/offered.ts';
 import { MoreFields, RowFields } from './editor/row-box.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
-import { namesWith } from './mandate-words.ts';
+import { namesWith, templateNames } from './mandate-words.ts';
 import './companies.css';
 
 /** Proposes a new company, or a change to a stored one. */
@@ -123,7 +123,7 @@ const Editor = ({ view, templates }: Props) => {
               tables={tables}
               form={form}
               record={record}
-              names={namesWith({ ...facts, ...view?.names }, record)}
+              names={namesWith({ ...facts, ...view?.names, ...templateNames(templates) }, record)}
               onChange={own.onChange}
             />
             <Section title="Para quem aprova">

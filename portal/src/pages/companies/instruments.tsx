@@ -1,6 +1,7 @@
 import type { CompanyMandate } from '../../../../src/client/openapi.ts';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
+import { EntryActions } from './editor/actions.tsx';
 import { EntryTerm } from './entry-state.tsx';
 import { documentAddress } from './links.tsx';
 import { instrumentName } from './mandate-words.ts';
@@ -36,7 +37,15 @@ export const Instruments = ({ view }: { view: CompanyMandate }) => {
               );
             },
           },
-          { name: 'Vigência', of: ({ index }) => <EntryTerm state={view.states.instruments[index]} /> },
+          {
+            name: 'Vigência',
+            of: ({ index }) => (
+              <>
+                <EntryTerm state={view.states.instruments[index]} />
+                <EntryActions view={view} target={{ list: 'instruments', index }} />
+              </>
+            ),
+          },
           {
             name: 'Nomeia',
             className: 'soft',

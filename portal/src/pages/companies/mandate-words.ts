@@ -5,6 +5,7 @@ import type {
   MandateInstrument,
   MandateRepresentative,
   MandateRule,
+  MandateTemplate,
   SigningRow,
 } from '../../../../src/client/openapi.ts';
 import { count, date, day, document, money, time } from '../../format.ts';
@@ -40,7 +41,7 @@ export const instrumentName = ({ kind, title, issued }: Partial<MandateInstrumen
 
 /** An instrument's id could equal the key of a power or a fact, so its name has a key of its own. */
 const instrumentKey = (id: string): string => `instrument ${id}`;
-const instrumentOf = (id: string, names: Names): string => names[instrumentKey(id)] ?? `instrumento ${id}`;
+const instrumentOf = (id: string, names: Names): string => names[instrumentKey(id)] ?? id;
 
 /** The instrument and clause that an entry comes from. */
 export const citationWords = (
@@ -199,16 +200,40 @@ const alternativeWords = (alternative: object, names: Names): string => {
   ]).join(', ');
 };
 
+/** A parameter's label without the syntax that the command line needs. */
+export const parameterLabel = (label: string): string => label.replace(/ e quotas.*/, '');
+
+/** The names of the standard clauses and of their parameters, under keys that no power can have. */
+export const templateNames = (templates: readonly MandateTemplate[]): Names =>
+  Object.fromEntries(
+    templates.flatMap(({ id, clause, parameters }) => [
+      [`template ${id}`, clause.replace(/\.$/, '')],
+      ...parameters.map(({ name, kind, label }) => [
+        `${kind === 'cents' ? 'amount' : 'parameter'} ${id} ${name}`,
+        parameterLabel(label).toLowerCase(),
+      ]),
+    ]),
+  );
+
+const parameterWords = (
+  template: string,
+  [name, value]: [string, string | number | string[]],
+  names: Names,
+): string => {
+  const amount = names[`amount ${template} ${name}`];
+  if (amount) return `${amount}: ${Number.isNaN(Number(value)) ? `R$ ${value}` : reais(String(value))}`;
+  return `${names[`parameter ${template} ${name}`] ?? name}: ${Array.isArray(value) ? named(value, names) : value}`;
+};
+
 const effectWords = (
   { signers, template, with: values = {}, forbid, unless, review, addsSigners }: MandateRule,
   names: Names,
 ): string => {
   if (signers) return signers.map((one) => alternativeWords(one, names)).join('; ou ');
   if (template) {
-    const parameters = Object.entries(values).map(
-      ([name, value]) => `${name}: ${Array.isArray(value) ? named(value, names) : value}`,
-    );
-    return `cláusula “${template.replaceAll('-', ' ')}”${parameters.length > 0 ? ` (${parameters.join(', ')})` : ''}`;
+    const parameters = Object.entries(values).map((parameter) => parameterWords(template, parameter, names));
+    const wording = names[`template ${template}`] ?? template.replaceAll('-', ' ');
+    return `“${wording}”${parameters.length > 0 ? ` (${parameters.join(', ')})` : ''}`;
   }
   if (addsSigners)
     return 'só soma signatários; um revisor lê a cláusula se as outras regras não derem quórum';
@@ -273,7 +298,11 @@ const fieldNames: Names = {
 
 const valueWords = (value: unknown): string => {
   if (typeof value === 'boolean') return value ? 'sim' : 'não';
-  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+  if (typeof value !== 'object' || value === null) return String(value).replace(/^sha256:(.{8}).*/, '$1');
+  const parts = Array.isArray(value)
+    ? value.map(valueWords)
+    : Object.entries(value).map(([id, text]) => `${id} = “${valueWords(text)}”`);
+  return parts.join(', ');
 };
 
 /** Describes the old or the new value of a changed item. */

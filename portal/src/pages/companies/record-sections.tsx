@@ -8,6 +8,7 @@ import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { upperFirst } from '../../words/words.ts';
+import { EntryActions } from './editor/actions.tsx';
 import { EntryLines, EntryTerm } from './entry-state.tsx';
 import { approvalWords, limitWords, type Names } from './mandate-words.ts';
 
@@ -41,10 +42,10 @@ export const missingOf = ({
   ];
 };
 
-export const Representatives = ({ view: { record, states }, names }: Props) => (
+export const Representatives = ({ view, names }: Props) => (
   <Section title="Representantes">
     <Table
-      items={(record.people ?? []).map((entry, index) => ({ ...entry, index }))}
+      items={(view.record.people ?? []).map((entry, index) => ({ ...entry, index }))}
       keyOf={({ index }) => index}
       className="mandate stacked"
       empty="Nenhum representante cadastrado."
@@ -61,7 +62,12 @@ export const Representatives = ({ view: { record, states }, names }: Props) => (
         { name: 'Cargo', of: ({ role }) => upperFirst(role) },
         {
           name: 'Mandato',
-          of: ({ index }) => <EntryTerm state={states.people[index]} />,
+          of: ({ index }) => (
+            <>
+              <EntryTerm state={view.states.people[index]} />
+              <EntryActions view={view} target={{ list: 'people', index }} />
+            </>
+          ),
         },
         {
           name: 'Alçada e ressalvas',

@@ -1,5 +1,5 @@
 import { Button } from '@mantine/core';
-import { useNavigate } from '@tanstack/react-router';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { type ReactNode, useId, useMemo, useState } from 'react';
 import type {
   CompanyMandate,
@@ -15,10 +15,12 @@ import { Form } from '../../../parts/form.tsx';
 import { FormErrors } from '../../../parts/form-errors.tsx';
 import { Notice } from '../../../parts/notice.tsx';
 import { useDesk } from '../../../session/session.tsx';
+import { useClauseNames } from '../clause-names.ts';
+import { useIsClient } from '../links.tsx';
 import { approvalWords, instrumentName, namesWith, ruleWords } from '../mandate-words.ts';
 import { choicesOf, freeInstrumentId, recordPointer, shownViolations } from './company-form.ts';
 import { DocumentField, EditingContext } from './controls.tsx';
-import { DraftImpact } from './draft-signing.tsx';
+import { DraftImpact, useDraftView } from './draft-signing.tsx';
 import { instrumentFields, personFields } from './entry-fields.ts';
 import { useOffered } from './offered.ts';
 import { endedWith, replaced, revoked, successorOf, type Target } from './revocation.ts';
@@ -38,9 +40,15 @@ const nameOf = ({ view: { record }, target: { list, index } }: Props): string =>
 export const EntryActions = (props: Props) => {
   const [action, setAction] = useState<string>();
   const onClose = (): void => setAction(undefined);
+  const { may } = useDesk();
+  const isClient = useIsClient();
+  const { dia } = useSearch({ strict: false });
+  const { list, index } = props.target;
+  if (isClient || !may('mandates:write') || dia !== undefined) return null;
+  if (props.view.states[list][index]?.state === 'revoked') return null;
   return (
     <div className="entry-actions">
-      {(props.target.list === 'people' ? ['Substituir', 'Revogar'] : ['Revogar']).map((word) => (
+      {(list === 'people' ? ['Substituir', 'Revogar'] : ['Revogar']).map((word) => (
         <Button
           key={word}
           variant="subtle"
@@ -88,7 +96,7 @@ const Replace = (props: DialogProps) => {
   const { people = [], instruments = [] } = record;
   const [now] = useState(() => new Date());
   const [person, setPerson] = useState(() => {
-    const offered = successorOf(record, people[index] as MandateRepresentative, isoDay(now));
+    const offered = successorOf(props.view, index, isoDay(now));
     return withValue({ ...openRow(successorFields, offered), stored: undefined }, 'name', '');
   });
   const [isNew, setNew] = useState(false);
@@ -123,9 +131,12 @@ const Replace = (props: DialogProps) => {
   );
 };
 
-const Ended = ({ view: { record, names: keys }, target }: Props) => {
-  const names = namesWith(keys, record);
-  const { instruments, people, rules, approvals } = endedWith(record, target);
+const Ended = ({ view, target, record }: Props & { record: MandateCompany }) => {
+  const names = namesWith({ ...view.names, ...useClauseNames() }, view.record);
+  // A successor who is still being typed would make the record invalid, and changes nothing here.
+  const revokedAt = record[target.list]?.[target.index]?.revokedAt ?? '';
+  const { data } = useDraftView(revoked(view.record, target, revokedAt));
+  const { instruments, people, rules, approvals } = endedWith(view, target, data?.states ?? view.states);
   const lines = new Set([
     ...instruments.map(instrumentName),
     ...people.map(({ name, role }) => `Os poderes de ${name} (${role})`),
@@ -184,7 +195,7 @@ const Proposal = ({
           <Form id={form} send={send.run} className="stack entry-form">
             <FormErrors problem={send.problem} violations={violations} />
             {children}
-            <Ended view={view} target={target} />
+            <Ended view={view} target={target} record={record} />
             <DraftImpact record={record} />
             <AreaField
               label="Motivo"

@@ -93,19 +93,24 @@ export const freeInstrumentId = (taken: readonly string[]): string => {
 export const addInstrument = (tables: Tables, form: Row, kind = ''): Row => {
   const rows = rowsIn(form.values, 'instruments');
   const id = freeInstrumentId(rows.map(({ values }) => textIn(values, 'id')));
-  return withValue(form, 'instruments', [
-    ...rows,
-    newRow(tables.instruments.fields, nextId(rows), { id, kind }),
-  ]);
+  const [source, another] = rows.filter(({ values }) => values.kind === 'procuracao');
+  const delegatedFrom = kind === 'substabelecimento' && source && !another ? textIn(source.values, 'id') : '';
+  const row = newRow(tables.instruments.fields, nextId(rows), { id, kind, delegatedFrom });
+  return withValue(form, 'instruments', [...rows, row]);
 };
 
-/** What a new representative usually has: the previous one's role, and the delegator of a sub-delegation. */
+/** What a new representative usually has: the previous one's role and term, and the delegator of a sub-delegation. */
 const usualPerson = (people: readonly Row[], { id, kind, delegatedFrom }: Values): Values => {
   const within = (instrument: unknown) => people.filter(({ values }) => values.instrument === instrument);
   const [delegator, another] = delegatedFrom ? within(delegatedFrom) : [];
   const isGrant = kind === 'procuracao' || kind === 'substabelecimento';
+  const previous = within(id ?? '').at(-1);
+  // A stored person's term is not copied: somebody who joins later has a term of their own.
+  const typed = previous && !previous.stored ? previous.values : {};
+  const term = ['from', 'until', 'afterTerm', 'afterTermUntil'].map((name) => [name, textIn(typed, name)]);
   return {
-    role: within(id ?? '').at(-1)?.values.role ?? (isGrant ? 'procurador' : ''),
+    ...Object.fromEntries(term),
+    role: previous?.values.role ?? (isGrant ? 'procurador' : ''),
     'delegatedBy/cpf': delegator && !another ? plainDocument(textIn(delegator.values, 'cpf')) : '',
   };
 };

@@ -11,14 +11,18 @@ import { SigningTable } from '../signing-table.tsx';
 const useSettled = (record: MandateCompany): MandateCompany =>
   JSON.parse(useDebouncedValue(JSON.stringify(record), 500)[0]);
 
-/** Who could sign today under a record that is not stored yet. */
-export const DraftSigning = ({ company, label }: { company: MandateCompany; label: string }) => {
+/** The signers and the states of the entries under a record that is not stored yet. */
+export const useDraftView = (company: MandateCompany) => {
   const settled = useSettled(company);
-  const { data, error, refetch } = useApiQuery('POST /v1/mandates/changes/signing', {
+  return useApiQuery('POST /v1/mandates/changes/signing', {
     body: { company: settled },
     keep: true,
     when: settled.cnpj.length === 14,
   });
+};
+
+export const DraftSigning = ({ company, label }: { company: MandateCompany; label: string }) => {
+  const { data, error, refetch } = useDraftView(company);
   if (error && error.type !== 'validation-failed') return <ProblemNotice problem={error} retry={refetch} />;
   if (error || !data)
     return <p className="soft">Preencha o CNPJ, os representantes e o que a cláusula pede.</p>;

@@ -70,7 +70,8 @@ export const instrumentFields: readonly Field[] = [
 ];
 
 /** Another CPF or CNPJ is another person, who must not inherit the previous one's contact details. */
-const contactsOf = ({ stored = {}, values }: Row): Values => {
+const contactsOf = ({ stored, values }: Row): Values => {
+  if (!stored) return {};
   const isSame = plainDocument(textIn(values, 'cpf')) === (stored.cpf ?? stored.cnpj);
   return Object.fromEntries(
     ['email', 'phone'].map((name) => [name, isSame ? String(stored[name] ?? '') : '']),
@@ -78,7 +79,8 @@ const contactsOf = ({ stored = {}, values }: Row): Values => {
 };
 
 /** Shortening a term, or ending it today or earlier, is a dismissal: the person does not stay in office. */
-const afterTermOf = ({ stored = {}, values }: Row): Values => {
+const afterTermOf = ({ stored, values }: Row): Values => {
+  if (!stored) return {};
   const [day, before] = [textIn(values, 'until'), String(stored.until ?? '')];
   const isDismissal = day !== before && (day <= isoDay(new Date()) || day < before);
   return { afterTerm: isDismissal ? '' : String(stored.afterTerm ?? '') };

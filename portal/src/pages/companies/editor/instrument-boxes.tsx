@@ -4,7 +4,7 @@ import type { MandateCompany } from '../../../../../src/client/openapi.ts';
 import { AddButton } from '../../../parts/buttons.tsx';
 import { Violations } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
-import { itemWords, type Names } from '../mandate-words.ts';
+import { instrumentKinds, itemWords, type Names } from '../mandate-words.ts';
 import {
   addEntry,
   addInstrument,
@@ -63,10 +63,11 @@ export const InstrumentBoxes = (props: Props) => {
             </RowBox>
           ))}
           <div className="actions">
-            <AddButton onClick={() => onChange(addInstrument(tables, form, 'procuracao'))}>
-              Procuração
-            </AddButton>
-            <AddButton onClick={() => onChange(addInstrument(tables, form, 'ata'))}>Ata</AddButton>
+            {(['procuracao', 'substabelecimento', 'ata'] as const).map((kind) => (
+              <AddButton key={kind} onClick={() => onChange(addInstrument(tables, form, kind))}>
+                {instrumentKinds[kind]}
+              </AddButton>
+            ))}
             <AddButton onClick={() => onChange(addInstrument(tables, form))}>Outro instrumento</AddButton>
           </div>
         </div>

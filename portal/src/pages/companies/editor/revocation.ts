@@ -1,4 +1,5 @@
 import type {
+  CompanyMandate,
   MandateCompany,
   MandateInstrument,
   MandateRepresentative,
@@ -18,72 +19,31 @@ export const revoked = (
   [list]: record[list]?.map((entry, at) => (at === index ? { ...entry, revokedAt } : entry)),
 });
 
-/** An instrument and those that it is delegated from. */
-export const chainOf = (
-  { instruments = [] }: MandateCompany,
-  id: string | undefined,
-): MandateInstrument[] => {
-  const found = instruments.find((one) => one.id === id);
-  const others = instruments.filter((one) => one !== found);
-  return found ? [found, ...chainOf({ cnpj: '', name: '', instruments: others }, found.delegatedFrom)] : [];
-};
+type States = CompanyMandate['states'];
+type View = Pick<CompanyMandate, 'record' | 'states'>;
 
-const plain = (role: string): string =>
-  role.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/\s+/g, ' ');
-
-/** The grant that a sub-delegation belongs to: the last that began by its own first day, or else the earliest. */
-const sourceOf = (
-  record: MandateCompany,
-  entry: MandateRepresentative,
-): MandateRepresentative | undefined => {
-  const { delegatedBy } = entry;
-  if (!delegatedBy) return undefined;
-  const startOf = (one: MandateRepresentative): string =>
-    [one, ...chainOf(record, one.instrument)]
-      .map(({ from = '' }) => from)
-      .toSorted()
-      .at(-1) ?? '';
-  const grants = (record.people ?? [])
-    .filter((one) => one !== entry && one.cpf === delegatedBy.cpf)
-    .filter(({ role }) => plain(role) === plain(delegatedBy.role ?? role))
-    .toSorted((one, other) => startOf(one).localeCompare(startOf(other)));
-  return grants.findLast((one) => startOf(one) <= startOf(entry)) ?? grants[0];
-};
-
-/** Everything that ends together with an instrument or a grant, apart from itself. */
-export const endedWith = (record: MandateCompany, { list, index }: Target) => {
-  const { instruments = [], people = [], rules = [], approvals = [] } = record;
-  const target = record[list]?.[index];
-  const isUnder = (id: string | undefined): boolean => chainOf(record, id).some((one) => one === target);
-  const ended = new Set(people.filter((one) => one === target || isUnder(one.instrument)));
-  const sources = new Map(people.map((one) => [one, sourceOf(record, one)]));
-  // Iterating a set also visits what is added meanwhile, so sub-delegations are followed to any depth.
-  for (const grant of ended) for (const [one, source] of sources) if (source === grant) ended.add(one);
+/** Everything else that a revocation ends, by comparing the entries' states without and with it. */
+export const endedWith = ({ record, states }: View, target: Target, after: States) => {
+  const isEnded = (list: keyof States) => (_: unknown, index: number) =>
+    (list !== target.list || index !== target.index) &&
+    states[list][index]?.revokedAt !== after[list][index]?.revokedAt;
   return {
-    instruments: instruments.filter(({ delegatedFrom }) => isUnder(delegatedFrom)),
-    people: [...ended].filter((one) => one !== target),
-    rules: rules.filter(({ instrument }) => isUnder(instrument)),
-    approvals: approvals.filter(({ instrument }) => isUnder(instrument)),
+    instruments: (record.instruments ?? []).filter(isEnded('instruments')),
+    people: (record.people ?? []).filter(isEnded('people')),
+    rules: (record.rules ?? []).filter(isEnded('rules')),
+    approvals: (record.approvals ?? []).filter(isEnded('approvals')),
   };
 };
 
-/** What belongs to the office, and so is offered for the successor: the role, the term's end and its limits. */
-export const successorOf = (record: MandateCompany, entry: MandateRepresentative, today: string) => {
-  const { role, upTo, limits, reservations, delegatedBy, instrument, afterTerm, afterTermUntil } = entry;
-  const [until] = [entry, ...chainOf(record, instrument)].flatMap((one) => one.until ?? []).toSorted();
-  const term =
-    until && until >= today ? { until, ...(until === entry.until && { afterTerm, afterTermUntil }) } : {};
-  return {
-    role,
-    from: today,
-    ...term,
-    upTo,
-    limits,
-    reservations,
-    delegatedBy,
-    instrument,
-    weight: entry.weight,
-  };
+/** What belongs to the office, and so is offered for the successor: the role, the term's end and its restrictions. */
+export const successorOf = ({ record, states }: View, index: number, today: string) => {
+  const entry: Partial<MandateRepresentative> = record.people?.[index] ?? {};
+  const { role, upTo, limits, reservations, weight, delegatedBy, instrument, afterTerm, afterTermUntil } =
+    entry;
+  const until = states.people[index]?.until;
+  const term = until &&
+    until >= today && { until, ...(until === entry.until && { afterTerm, afterTermUntil }) };
+  return { role, from: today, ...term, upTo, limits, reservations, weight, delegatedBy, instrument };
 };
 
 /** Revokes a grant when its successor's term begins, or now if that is today. */

@@ -81,7 +81,7 @@ export type Field = {
   /** For a member that is not stored under `name` as it is shown. */
   readonly read?: (item: Item) => unknown;
   readonly write?: (value: unknown, values: Values) => Item;
-  /** Values of other fields that follow from a change of this one, unless the user has set them. */
+  /** Values that follow from a change of this field. Other fields that the user has set keep theirs. */
   readonly follow?: (row: Row, choices: Choices) => Values;
 };
 
@@ -199,7 +199,7 @@ export const withValue = (row: Row, name: string, value: Value): Row => ({
 export const edit = (row: Row, field: Field, value: Value, choices: Choices): Row => {
   const next = withValue(row, field.name, value);
   const following = Object.entries(field.follow?.(next, choices) ?? {}).filter(
-    ([name]) => !next.edited.includes(name),
+    ([name]) => name === field.name || !next.edited.includes(name),
   );
   return { ...next, values: { ...next.values, ...Object.fromEntries(following) } };
 };

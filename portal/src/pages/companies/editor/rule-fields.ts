@@ -1,5 +1,5 @@
 import type { MandateTemplate } from '../../../../../src/client/openapi.ts';
-import { longForm } from '../mandate-words.ts';
+import { longForm, parameterLabel } from '../mandate-words.ts';
 import {
   channels,
   clause,
@@ -14,7 +14,18 @@ import {
   role,
   until,
 } from './entry-fields.ts';
-import { type Choices, type Field, type Item, optionsOf, textIn, textsIn, type Values } from './rows.ts';
+import {
+  type Choices,
+  type Field,
+  type Item,
+  optionsOf,
+  type Row,
+  rowsIn,
+  textIn,
+  textsIn,
+  type Values,
+  withValue,
+} from './rows.ts';
 
 /** The fields of a rule: a template with its parameters, seats, a prohibition or a clause in words. */
 
@@ -178,13 +189,33 @@ const suggestedRoles = ({ parameters }: MandateTemplate, held: readonly string[]
   const wanted = parameters.filter(({ kind }) => kind === 'people');
   return Object.fromEntries(
     wanted.map(({ name }) => {
-      const names = [plain(name), plain(name).replace(/e?s$/, '')];
+      const names = [plain(name), plain(name).replace(/e?s$/, ''), plain(name).replace(/a$/, 'o')];
       const found =
         held.find((one) => names.includes(plain(one))) ??
         held.find((one) => names.some((word) => plain(one).endsWith(word)));
       return [`with/${name}`, found ?? (wanted.length === 1 && held.length === 1 ? (held[0] ?? '') : '')];
     }),
   );
+};
+
+/** Gives each new seat a role of the company: one that the rule does not name yet, or else the alternative does not. */
+const suggestedSeats = ({ values }: Row, { heldRoles }: Choices): Values => {
+  const rolesIn = (alternative: Row): string[] =>
+    rowsIn(alternative.values, 'roles').map((seat) => textIn(seat.values, 'role'));
+  const isNew = (seat: Row): boolean => seat.values.role === '' && !seat.edited.includes('role');
+  const alternatives = rowsIn(values, 'signers');
+  const named = alternatives.flatMap(rolesIn);
+  const signers = alternatives.map((alternative) => {
+    const seats = rowsIn(alternative.values, 'roles');
+    const free = heldRoles.map(({ value }) => value).filter((one) => !rolesIn(alternative).includes(one));
+    const suggested = free.find((one) => !named.includes(one)) ?? free[0];
+    const index = seats.findIndex(isNew);
+    const seat = seats[index];
+    return seat && suggested
+      ? withValue(alternative, 'roles', seats.with(index, withValue(seat, 'role', suggested)))
+      : alternative;
+  });
+  return { signers };
 };
 
 const parameterFields = (templates: readonly MandateTemplate[]): Field[] => {
@@ -201,7 +232,7 @@ const parameterFields = (templates: readonly MandateTemplate[]): Field[] => {
       required: true,
       when: ({ kind }: Values) => uses.some(({ id }) => id === kind),
     };
-    const label = `Cargo de ${first.label.replace(/ e quotas.*/, '')}`;
+    const label = `Cargo de ${parameterLabel(first.label)}`;
     if (first.kind === 'people') return [{ ...role, ...shared, label, empty: 'O de mesmo nome' }];
     if (first.kind === 'powers') return [{ ...shared, control: 'several', options: 'powers' }];
     return [
@@ -226,14 +257,10 @@ const kindField = (templates: readonly MandateTemplate[]): Field => ({
     templates.find(({ id, clause: text }) => id === values.kind && text.length > 40)?.clause,
   read: kindOf,
   write: (kind, values) => (isTemplate(values) ? { template: kind } : membersOf(values)),
-  follow: ({ values }, { heldRoles }: Choices) => {
-    const template = templates.find(({ id }) => id === values.kind);
-    return template
-      ? suggestedRoles(
-          template,
-          heldRoles.map(({ value }) => value),
-        )
-      : {};
+  follow: (row, choices) => {
+    const template = templates.find(({ id }) => id === row.values.kind);
+    const held = choices.heldRoles.map(({ value }) => value);
+    return template ? suggestedRoles(template, held) : suggestedSeats(row, choices);
   },
 });
 
@@ -247,6 +274,7 @@ export const ruleFields = (templates: readonly MandateTemplate[]): Field[] => [
     required: true,
     rows: { one: 'Alternativa', add: 'Ou outra alternativa', fields: alternativeFields },
     when: isSeats,
+    follow: suggestedSeats,
     read: ({ signers = [{ '': 1 }] }) => (signers as Item[]).map(longForm),
     write: (alternatives) => ({ signers: (alternatives as Item[]).map(shortened) }),
   },

@@ -1,0 +1,112 @@
+import { buffer } from 'node:stream/consumers';
+import PDFDocument from 'pdfkit';
+import { expect, it } from 'vitest';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { approve, box } from './companies.ts';
+import { as, button, inaccessible, page, verdict } from './fixture.ts';
+
+const cnpj = cnpjNumber(43);
+const companyPage = `/empresas/${cnpj}`;
+const dialog = () => page.getByRole('dialog');
+const add = (instrument: number, name: string) =>
+  box(`Instrumento ${instrument}`).getByRole('button', { name, exact: true }).click();
+
+const enter = async (number: number, name: string): Promise<void> => {
+  await box(`Representante ${number}`).getByLabel('Nome').fill(name);
+  await box(`Representante ${number}`)
+    .getByLabel('CPF')
+    .fill(cpfNumber(430 + number));
+};
+
+const proposeAndApprove = async (): Promise<void> => {
+  await page.getByLabel('Motivo').fill('Conforme o documento.');
+  await button('Enviar para aprovação').click();
+  await page.getByText('Outra pessoa precisa aprovar.').waitFor();
+  await approve(new URL(page.url()).pathname.replace('/portal', ''));
+  await as('Ana Moreira', companyPage);
+};
+
+/** A PDF whose page is red, so that a test can tell that it was drawn. */
+const redPdf = async () => {
+  const pdf = new PDFDocument();
+  pdf.rect(0, 0, pdf.page.width, pdf.page.height).fill('#ff0000').end();
+  return { name: 'contrato.pdf', mimeType: 'application/pdf', buffer: await buffer(pdf) };
+};
+
+const firstPixel = () =>
+  page
+    .getByRole('img', { name: 'contrato.pdf, página 1' })
+    .evaluate((canvas: HTMLCanvasElement) => [
+      ...(canvas.getContext('2d')?.getImageData(9, 9, 1, 1).data ?? []),
+    ]);
+
+/** These tests continue one company's story, in order. */
+export const instrumentTests = (): void => {
+  it('enters instruments beside their document, with a preview of who could sign', async () => {
+    await as('Ana Moreira', '/empresas/nova');
+    await page.getByLabel('Razão social').fill('Moinho Boa Vista Ltda');
+    await page.getByLabel('CNPJ', { exact: true }).fill(cnpj);
+    await box('Instrumento 1')
+      .locator('input[type=file]')
+      .setInputFiles(await redPdf());
+    await expect.poll(firstPixel).toEqual([255, 0, 0, 255]);
+    await enter(1, 'Helena Prado');
+    await box('Representante 1').getByLabel('Cargo').selectOption('Outro cargo…');
+    await page.keyboard.type('gerente geral');
+    await button('Mais campos: Representante 1').click();
+    await page.getByRole('menuitem', { name: 'Telefone' }).click();
+    await page.locator('input:focus').fill('11999990000');
+    await box('Regra 1').getByLabel('O que a cláusula diz').selectOption('todos-em-conjunto');
+    await box('Regra 1')
+      .getByRole('row', { name: /Helena Prado, isoladamente/ })
+      .waitFor();
+    await button('Procuração').click();
+    await add(2, 'Representante');
+    await enter(2, 'Caio Dias');
+    await add(2, 'Regra');
+    await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('diretor-com-procurador');
+    await box('Regra 2').getByLabel('Cargo de Diretores').selectOption('gerente geral');
+    await button('Substabelecimento').click();
+    await add(3, 'Representante');
+    await enter(3, 'Duda Reis');
+    expect(await box('Representante 3').getByLabel('Substabelecido por').inputValue()).toBe(cpfNumber(432));
+    await box('Regra 2')
+      .getByRole('row', { name: /Duda Reis/ })
+      .waitFor();
+    await proposeAndApprove();
+  });
+
+  it('clears the telephone when another person is typed over a representative', async () => {
+    await as('Ana Moreira', `${companyPage}/editar`);
+    const phone = box('Representante 1').getByLabel('Telefone');
+    expect(await phone.inputValue()).toBe('11999990000');
+    await box('Representante 1').getByLabel('CPF').fill(cpfNumber(439));
+    expect(await phone.inputValue()).toBe('');
+  });
+
+  it('revokes a power of attorney with its sub-delegation, and says so instead of asking for a renewal', async () => {
+    await as('Ana Moreira', companyPage);
+    await button('Revogar Procuração').click();
+    await dialog().getByLabel('Revogada em').fill('10/03/2025 14:30');
+    await dialog().getByText('Os poderes de Duda Reis (procurador)').waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await proposeAndApprove();
+    for (const name of [/^Procuração/, /^Substabelecimento/, /^Caio Dias/, /^Duda Reis/])
+      await page.getByRole('row', { name }).getByText('Revogada em 10/03/2025, às 14:30').waitFor();
+    expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
+  });
+
+  it('replaces an officer in one step', async () => {
+    await as('Ana Moreira', companyPage);
+    await button('Substituir Helena Prado (gerente geral)').click();
+    await dialog().getByLabel('Nome', { exact: true }).fill('Rita Sales');
+    await dialog().getByLabel('CPF').fill(cpfNumber(438));
+    await verdict('Rita Sales ganha poder de assinar; Helena Prado perde poder de assinar').waitFor();
+    await proposeAndApprove();
+    await page.getByRole('row', { name: /Rita Sales, isoladamente/ }).waitFor();
+    await page
+      .getByRole('row', { name: /^Helena Prado/ })
+      .getByText('Revogada em')
+      .waitFor();
+  });
+};
