@@ -214,6 +214,22 @@ describe("a company's page", () => {
     expect(await search("x':* | '")).toEqual({ companies: [], people: [] });
   });
 
+  it('shows staff, but not a client, who could sign under a draft', async () => {
+    const cnpj = cnpjNumber(4_300);
+    const people = [{ cpf: cpfNumber(4_300), name: 'Ana', role: 'diretor' }];
+    const signing = (rule: object, as = author) =>
+      desk.call('POST', '/v1/mandates/changes/signing', {
+        as,
+        body: { company: { cnpj, name: 'Rascunho', people, rules: [{ power: '*', ...rule }] } },
+      });
+    const rule = { template: 'isoladamente', with: { administradores: 'diretor' } };
+    expect((await signing(rule)).body).toMatchObject({ mergedSigning: [{ combinations: [['Ana']] }] });
+    expect((await signing({})).body).toMatchObject({ violations: [{ pointer: '/company/rules/0' }] });
+    const { token } = await mintToken({ issuer: desk.sandbox.issuer, client: cnpj, scope: 'mandates:write' });
+    expect((await signing(rule, token)).status).toBe(403);
+    expect((await page(cnpj)).status).toBe(404);
+  });
+
   it("lets a company's representative only view its page and upload documents", async () => {
     const cnpj = await stored(13);
     const { token } = await mintToken({

@@ -6,6 +6,7 @@ import { Section } from '../../parts/section.tsx';
 import { StateWord, Verdict } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { RecordDifferences } from '../records/differences.tsx';
+import { useClauseNames } from './clause-names.ts';
 import {
   actWords,
   allButWords,
@@ -42,14 +43,19 @@ export const Impact = ({
     ? 'As combinações de assinatura não mudam'
     : 'Não foi possível comparar todas as combinações';
   const changesApprovals = differences.some(({ section }) => section === 'approvals');
+  const undoesRevocation = differences.some(
+    ({ before, after }) =>
+      before?.revokedAt && after && String(after.revokedAt ?? '9') > String(before.revokedAt),
+  );
   return (
     <>
       <Verdict
-        tone={acts.length > 0 || !isWhole || changesApprovals ? 'warn' : 'off'}
+        tone={acts.length > 0 || !isWhole || changesApprovals || undoesRevocation ? 'warn' : 'off'}
         word={word}
         title={effects.join('; ') || (acts.length > 0 ? 'Mudam as combinações de assinatura' : unchanged)}
         detail={[
           !isWhole && 'A lista é parcial: confira o que muda no cadastro.',
+          undoesRevocation && 'Uma revogação é desfeita ou adiada.',
           changesApprovals && 'Mudam aprovações, que liberam ordens sem revisão.',
           isWhole && acts.length === 0 && differences.length > 0 && 'Confira o que muda no cadastro.',
           represents.length > 0 && `Também muda quem assina por ${and.format(represents)}.`,
@@ -80,7 +86,7 @@ const Warnings = ({ findings }: Pick<MandatePreview, 'findings'>) => {
 /** Shows every effect of a proposed change on one record. */
 export const RecordPreview = ({ preview, names }: { preview: MandatePreview; names: Names }) => {
   const { acts, differences } = preview;
-  const known = { ...preview.names, ...names };
+  const known = { ...useClauseNames(), ...preview.names, ...names };
   if (preview.kind !== 'companies')
     return (
       <>
