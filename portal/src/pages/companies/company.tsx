@@ -15,6 +15,7 @@ import { Table } from '../../parts/table.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { CheckDocument } from './check-document.tsx';
+import { useClauseNames } from './clause-names.ts';
 import { AfterLapse, EntryLines } from './entry-state.tsx';
 import { Instruments } from './instruments.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
@@ -37,6 +38,7 @@ export const CompanyPage = () => {
     query: { day: dia, reading: readingOf(leitura) },
     keep: true,
   });
+  const clauses = useClauseNames();
   const mayEdit = !isClient && may('mandates:write') && dia === undefined;
   if (!data)
     return (
@@ -51,7 +53,7 @@ export const CompanyPage = () => {
     );
   const { record } = data;
   const names = namesWith(
-    { ...data.names, ...Object.fromEntries(data.facts.map(({ id, text }) => [id, text])) },
+    { ...clauses, ...data.names, ...Object.fromEntries(data.facts.map(({ id, text }) => [id, text])) },
     record,
   );
   return (
