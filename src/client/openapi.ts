@@ -1961,6 +1961,7 @@ export type MergedSigningRow = {
   powers: string[] | null;
   channels: string[] | null;
   products: string[] | null;
+  orWithoutAmount?: boolean;
   amount: { from: number; upTo: number | null } | null;
   outcome: 'quorum' | 'needs_approval' | 'needs_review' | 'forbidden' | 'nobody';
   combinations: string[][];

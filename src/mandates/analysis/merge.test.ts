@@ -34,3 +34,17 @@ it('keeps powers apart that differ in one channel', () => {
     [null, null, 'Bia'],
   ]);
 });
+
+it('joins acts without an amount to the range that says the same', () => {
+  const low = { ...row(null, null, 'Ana'), amount: { from: 0, upTo: 100 } };
+  const high = { ...row(null, null, 'Bia'), amount: { from: 101, upTo: null } };
+  expect(
+    mergeRows([low, high, { ...low, amount: null }]).map(({ who, orWithoutAmount }) => [
+      who,
+      orWithoutAmount,
+    ]),
+  ).toEqual([
+    ['Ana', true],
+    ['Bia', undefined],
+  ]);
+});

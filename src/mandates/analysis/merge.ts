@@ -6,7 +6,7 @@ const dimensions = ['power', 'channel', 'product'] as const;
 /** For each dimension, the keys that a row is about; null for all that no other row of its scope names. */
 type Scope = { powers: string[] | null; channels: string[] | null; products: string[] | null };
 
-export type Merged<Row> = Omit<Row, (typeof dimensions)[number]> & Scope;
+export type Merged<Row> = Omit<Row, (typeof dimensions)[number]> & Scope & { orWithoutAmount?: true };
 
 /** Leaves out a row for acts without an amount if it only repeats the row of the highest amounts. */
 export const withoutRepeats = <Row extends ActKind>(rows: readonly Row[]): Row[] =>
@@ -15,9 +15,19 @@ export const withoutRepeats = <Row extends ActKind>(rows: readonly Row[]): Row[]
     return before?.amount?.upTo !== null || !isDeepStrictEqual({ ...before, amount: null }, row);
   });
 
+/** Joins one scope's row for acts without an amount to a range of amounts that says the same. */
+const joinWithoutAmount = (rows: readonly Record<string, unknown>[]): readonly object[] => {
+  const without = rows.find(({ amount }) => amount === null);
+  const same = rows.find((row) => row !== without && isDeepStrictEqual({ ...row, amount: null }, without));
+  if (!same) return rows;
+  return rows
+    .filter((row) => row !== without)
+    .map((row) => (row === same ? { ...row, orWithoutAmount: true } : row));
+};
+
 const mergeBy = (rows: readonly Record<string, unknown>[], depth: number): readonly object[] => {
   const dimension = dimensions[depth];
-  if (!dimension) return rows;
+  if (!dimension) return joinWithoutAmount(rows);
   const tables = [...Map.groupBy(rows, (row) => row[dimension])].map(([key, own]) => ({
     key,
     table: mergeBy(

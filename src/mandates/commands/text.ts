@@ -54,7 +54,7 @@ export const companyText = ({
       ? ['The record was stored after that day; rules without dates are assumed to have held.']
       : []),
     ...mergedSigning.flatMap((row) => [
-      `${actText(mergedAct(row), mergedSigning.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}:`,
+      `${actText(mergedAct(row), mergedSigning.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}${row.orWithoutAmount ? ' or without an amount' : ''}:`,
       ...row.combinations.map((names) => `  ${names.join(' + ')}`),
       ...(row.total > row.combinations.length ? [`  and ${row.total - row.combinations.length} more`] : []),
       ...row.conditional.map((names) => `  ${names.join(' + ')}, with ${row.needs.join(' and ')}`),

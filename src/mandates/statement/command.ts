@@ -1,14 +1,24 @@
-import { type CliContext, write } from '../../platform/cli/context.ts';
+import { type CliContext, withOpened, write } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import type { Config } from '../../platform/config.ts';
 import { writeOutputFile } from '../../platform/files/output-file.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { openDocumentSigning } from '../../platform/security/document-signing.ts';
+import { type DocumentSigner, openDocumentSigning } from '../../platform/security/document-signing.ts';
 import { loadSigningKeys, signingKeysFile } from '../../platform/security/signing-keys.ts';
+import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { formatOf, parseOption } from '../commands/options.ts';
 import { cnpj, day } from '../model/fields.ts';
 import type { Reading } from '../view/schema.ts';
 import { issueStatement } from './statement.ts';
+
+/** The certificate that the API signs with, which hosts without a common home share through the store. */
+const openSigner = (config: Config): Promise<DocumentSigner> => {
+  const secret = config.PERSON_ID_KEY;
+  return secret
+    ? withOpened(openConfiguredStore(config), ({ store }) => openDocumentSigning(config, { store, secret }))
+    : openDocumentSigning(config);
+};
 
 /** Runs `lastro mandates statement`. */
 export const statementCommand = async (
@@ -28,7 +38,7 @@ export const statementCommand = async (
     clock: () => new Date(),
     bank: config.BANK_NAME,
     keys: await loadSigningKeys({ ...signingKeysFile(config), createIfAbsent: false }),
-    documentSigner: () => openDocumentSigning(config),
+    documentSigner: () => openSigner(config),
   };
   const { file } = await issueStatement(deps, asked, { by: `local:${localUser()}` }).catch(
     (error: unknown) => {

@@ -183,7 +183,11 @@ export const statementOf = (input: Input): Statement => {
         ['Valor', 0.24],
         ['Quem assina', 0.48],
       ],
-      rows: rows.map((row) => [actWords(row, rows, names), amountWords(row), signersWords(row)]),
+      rows: rows.map((row) => [
+        actWords(row, rows, names),
+        sentence([amountWords(row), row.orWithoutAmount && 'ou sem valor']),
+        signersWords(row),
+      ]),
     },
     ...recordSections(company, moment.at, names),
     ...[...holdings.values()].flatMap((holding) =>

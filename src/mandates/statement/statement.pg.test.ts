@@ -146,10 +146,12 @@ describe('a statement of powers', () => {
     },
   );
 
-  it('is written by the command as a workbook whose cells are text', async () => {
+  it('is written by the command, as a PDF or a workbook whose cells are text', async () => {
     const path = join(desk.home, 'poderes.xlsx');
     await desk.mandates(['statement', cnpj, '--at', past, '--out', path]);
     expect(await verify(await readFile(path))).toMatch(/^VERIFIED/);
+    await desk.mandates(['statement', cnpj, '--out', join(desk.home, 'poderes.pdf')]);
+    expect(await verify(await readFile(join(desk.home, 'poderes.pdf')))).toMatch(/^VERIFIED/);
     using zip = await openZip({ path, name: 'poderes.xlsx' });
     const [sheet] = zip.entries.filter(({ name }) => name.endsWith('sheet1.xml'));
     const xml = String(sheet && (await buffer(sheet.chunks())));

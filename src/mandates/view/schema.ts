@@ -49,6 +49,7 @@ const mergedRow = z
     powers: scopeKeys.describe('null: every power that no other row names.'),
     channels: scopeKeys.describe('null: every channel that no other row of these powers names.'),
     products: scopeKeys,
+    orWithoutAmount: z.boolean().optional().describe('The row also covers acts without an amount.'),
     ...signingRow.omit({ power: true, channel: true, product: true }).shape,
   })
   .meta({ title: 'MergedSigningRow' });

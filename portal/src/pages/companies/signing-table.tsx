@@ -74,7 +74,7 @@ export const SigningTable = ({ signing, names }: { signing: readonly MergedSigni
     empty="Ninguém assina por esta empresa."
     columns={[
       { name: 'Ato', of: (row) => scopeWords(row, signing, names) },
-      { name: 'Valor', of: amountWords },
+      { name: 'Valor', of: (row) => `${amountWords(row)}${row.orWithoutAmount ? ', ou sem valor' : ''}` },
       { name: 'Quem assina', of: (row) => <Signers {...row} /> },
     ]}
   />
