@@ -8,7 +8,7 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.t
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
 import { openZip } from '../../platform/files/zip.ts';
-import { register as registerQuorum } from '../../quorum/cli.ts';
+import { loadCommands } from '../../quorum/cli.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { ChangeView, CompanyView } from '../view/schema.ts';
 
@@ -71,7 +71,7 @@ const verify = async (file: Buffer): Promise<string> => {
   const path = join(desk.home, 'statement');
   await writeFile(path, file);
   const args = ['quorum', 'verify', path, '--jwks', join(desk.home, 'jwks.json')];
-  const { stdout } = await runCommand(registerQuorum, args, { env: {} });
+  const { stdout } = await runCommand((await loadCommands()).register, args, { env: {} });
   process.exitCode = 0;
   return stdout;
 };

@@ -23,10 +23,13 @@ export const readerOf = (principal: Principal): Reader => ({
 
 const localDay = (instant: string): string => `(${instant} AT TIME ZONE 'America/Sao_Paulo')::date`;
 
-// The parameters are those of `parametersOf`.
-const itemsSql = `
-  SELECT list, day, cnpj, kind, ref, loses_quorum FROM mandate_work_items
-  WHERE list = $1 AND day BETWEEN $2::date AND $3::date
+/**
+ * The items of a list, with the parameters of `parametersOf`. A page is repeated inside as `paging`, because the planner
+ * would otherwise sort every stored item instead of walking the primary key.
+ */
+const itemsSql = (paging = ''): string => `
+  (SELECT list, day, cnpj, kind, ref, loses_quorum FROM mandate_work_items i
+   WHERE list = $1 AND day BETWEEN $2::date AND $3::date ${paging && `AND ${paging}`})
   UNION ALL
   SELECT 'lapses', ${localDay("(valida_ate - interval '1 millisecond')")}, parte, 'kept_answer', resposta_id, false
   FROM respostas_revisao
@@ -40,6 +43,9 @@ const itemsSql = `
   UNION ALL
   SELECT 'waiting', ${localDay('changed_at')}, chave, 'unconfirmed', '', NULL
   FROM unconfirmed_mandates WHERE $1 = 'waiting' AND tipo = 'companies'`;
+
+const pagingSql =
+  '(i.day, cnpj, kind, ref) > ($9::date, $10, $11, $12) ORDER BY i.day, cnpj, kind, ref LIMIT $13';
 
 /** The work list as one reader sees it at one instant. */
 export type WorkList = {
@@ -68,7 +74,7 @@ const readSummary = async (db: Db, asked: Asked, unconfirmed: number): Promise<W
     (await db.query<{ n: number }>(`SELECT count(*)::int AS n FROM ${rows}`, values)).rows[0]?.n ?? 0;
   const day = dayInBrazil(asked.now);
   const counts = { lapses: 0, quorum: 0, waiting: 0 };
-  for (const list of lists) counts[list] = await count(`(${itemsSql}) i`, parametersOf(asked, list));
+  for (const list of lists) counts[list] = await count(`(${itemsSql()}) i`, parametersOf(asked, list));
   const notAnalysed = await count('mandate_analyses WHERE due <= $1', [day]);
   return { day, until: addDays(day, asked.days), counts, notAnalysed, unconfirmed };
 };
@@ -87,8 +93,8 @@ const openWorkList = async (db: Db, asked: Asked): Promise<WorkList> => {
   );
   const page: WorkList['page'] = async (list, cursor, limit) => {
     const { rows } = await db.query<ItemRow>(
-      `SELECT to_char(day, 'YYYY-MM-DD') AS day, cnpj, kind, ref, loses_quorum AS "losesQuorum" FROM (${itemsSql}) i
-       WHERE (i.day, cnpj, kind, ref) > ($9::date, $10, $11, $12) ORDER BY i.day, cnpj, kind, ref LIMIT $13`,
+      `SELECT to_char(day, 'YYYY-MM-DD') AS day, cnpj, kind, ref, loses_quorum AS "losesQuorum"
+       FROM (${itemsSql(pagingSql)}) i WHERE ${pagingSql}`,
       [...parametersOf(asked, list), ...(cursor?.split('.') ?? ['-infinity', '', '', '']), limit + 1],
     );
     const shown = rows
