@@ -33,7 +33,7 @@ const enterPerson = async (number: number, name: string, document: string, role:
   await person.getByLabel('Nome').fill(name);
   await person.getByLabel('CPF ou CNPJ').fill(document);
   await person.getByLabel('Cargo').selectOption(role);
-  await person.getByLabel('Desde').pressSequentially('01022020');
+  await person.getByLabel('Desde').fill('01/02/2020');
 };
 
 const enterCompany = async (): Promise<void> => {
