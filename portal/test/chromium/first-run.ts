@@ -97,8 +97,10 @@ const revokePowerOfAttorney = async (order: string): Promise<void> => {
   await openCompany();
   await page.getByRole('button', { name: /^Revogar Procuração/ }).click();
   await approve(await propose('Notificação de revogação.'));
+  await link('Ver Padaria Aurora Ltda').click();
+  await page.getByRole('row', { name: /^Paulo Bittencourt.*Revogada em \d\d\/\d\d\/\d{4}/ }).waitFor();
   await go(order);
-  await page.getByRole('row', { name: /Paulo Bittencourt.*Revogada em \d\d\/\d\d\/\d{4}/ }).waitFor();
+  await verdict(/^Beatriz .*, Helena .* e Otávio Vasconcelos assinam em conjunto$/).waitFor();
   expect(await verdict(/Paulo/).count()).toBe(0);
   expect(await inaccessible()).toEqual([]);
 };
