@@ -67,7 +67,7 @@ export const EntryActions = (props: Props) => {
 
 const Revoke = (props: DialogProps) => {
   const { view, target } = props;
-  const [at, setAt] = useState(() => new Date().toISOString());
+  const [at, setAt] = useState(() => `${new Date().toISOString().slice(0, 19)}.000Z`);
   return (
     <Proposal {...props} title={`Revogar ${nameOf(props)}`} record={revoked(view.record, target, at)}>
       <TextField
