@@ -10,6 +10,8 @@ Examples:
   lastro mandates import diretores.xlsx          update representatives from a spreadsheet
   lastro mandates show 11.222.333/0001-81        show the signers and upcoming expirations
   lastro mandates export --out all.yaml          export all records
+  lastro mandates worklist --days 60             list what lapses or waits in the next 60 days
+  lastro mandates statement 11222333000181 --at 2026-03-31 --out poderes.pdf
   lastro mandates unconfirmed                    list the records whose last change a restore undid
   lastro mandates confirm 11222333000181 --reason "The lost change was a mistake"
 Exit codes: 0 success, 1 failure, 2 invalid usage or an invalid file.`;
