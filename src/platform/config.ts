@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { mayHaveThousands, thousandsAdvice } from '../shared/written/number.ts';
+import { mayHaveThousands, thousandsSeparatorMessage } from '../shared/written/number.ts';
 import { ExpectedError } from './cli/errors.ts';
 import { findHome } from './cli/home-dir.ts';
 import { connectionsTopic } from './connections/settings.ts';
@@ -79,7 +79,7 @@ export const parseConfig = (env: NodeJS.ProcessEnv): Config => {
     .superRefine((values, context) => {
       for (const [name, text] of Object.entries(given))
         if (typeof values[name] === 'number' && mayHaveThousands(String(text)))
-          context.addIssue({ code: 'custom', path: [name], message: thousandsAdvice });
+          context.addIssue({ code: 'custom', path: [name], message: thousandsSeparatorMessage });
     })
     .safeParse(given);
   if (!parsed.success) {

@@ -37,7 +37,7 @@ export const digitRules: readonly (readonly [pattern: string, stays: string])[] 
 ];
 
 /** A fast prefilter that matches every text that one of `digitRules` would change. */
-export const digitSuspicion = `\\d{4}[${blank}.-]?\\d{4}|\\d{3}[/-]\\d{2}|\\d{3}[${blank}.]\\d{3}[${blank}.]\\d{3}`;
+export const digitPrefilter = `\\d{4}[${blank}.-]?\\d{4}|\\d{3}[/-]\\d{2}|\\d{3}[${blank}.]\\d{3}[${blank}.]\\d{3}`;
 
 /** Masks the value of a JSON field that is named like a phone, in any format. It also works in RE2. */
 export const phoneField: readonly [pattern: string, stays: string] = [
@@ -47,7 +47,7 @@ export const phoneField: readonly [pattern: string, stays: string] = [
 
 const patterns = digitRules.map(([pattern, stays]) => [new RegExp(pattern, 'g'), stays] as const);
 const phoneFields = new RegExp(phoneField[0], 'g');
-const suspicious = new RegExp(digitSuspicion);
+const suspicious = new RegExp(digitPrefilter);
 
 /** JSON text with the fields that are named as phones masked. */
 export const maskPhoneFields = (json: string): string => json.replace(phoneFields, phoneField[1]);

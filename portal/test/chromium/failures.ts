@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { orderOf } from '../../../test/services/desk.ts';
-import { as, button, desk, go, heading, overhangOnPhone, page } from './fixture.ts';
+import { as, button, desk, go, heading, overflowOnPhone, page } from './fixture.ts';
 
 export const failureTests = (): void => {
   it('resumes live updates after the event stream responds with 503', async () => {
@@ -29,7 +29,7 @@ export const failureTests = (): void => {
     );
     await as('Renata Prado', '/operacao');
     await button(/^Reenviar 12\.345 paradas/).waitFor();
-    expect(await overhangOnPhone()).toBe(0);
+    expect(await overflowOnPhone()).toBe(0);
     await page.unroute('**/v1/operations');
   });
 
@@ -55,9 +55,9 @@ export const failureTests = (): void => {
     });
     await as('Ana Moreira', `/ordens/${orderKey}`);
     await heading(name).waitFor();
-    expect(await overhangOnPhone()).toBe(0);
+    expect(await overflowOnPhone()).toBe(0);
     await go(`/ordens?ordem=${orderKey}`);
     await page.getByRole('complementary', { name: 'Visão rápida' }).getByText(name).waitFor();
-    expect(await overhangOnPhone()).toBe(0);
+    expect(await overflowOnPhone()).toBe(0);
   });
 };

@@ -117,7 +117,7 @@ export const openEnglishPage = async (): Promise<void> => {
 };
 
 /** Opens a separate page, for tests that fake the clock. */
-export const openPageApart = async (): Promise<void> => {
+export const openSeparatePage = async (): Promise<void> => {
   page = await newPage();
 };
 
@@ -136,7 +136,7 @@ export const closePage = async ({ task }: TestContext): Promise<void> => {
 const atPage = () => page.getByRole('navigation', { name: 'Principal' }).waitFor();
 
 /** Opens a path with no session at the portal or the identity provider. */
-export const visitAsStranger = async (path: string): Promise<void> => {
+export const visitSignedOut = async (path: string): Promise<void> => {
   await page.context().clearCookies();
   await page.goto(`${desk.url}${path}`);
 };
@@ -158,7 +158,7 @@ export const as = async (name: string, path = '/'): Promise<void> => {
     return atPage();
   }
   // Go straight to the sign-in button's URL, because loading the portal first would be the slowest step.
-  await visitAsStranger(`/session/start?${new URLSearchParams({ returnTo: `/portal${path}` })}`);
+  await visitSignedOut(`/session/start?${new URLSearchParams({ returnTo: `/portal${path}` })}`);
   await enterAs(name);
   cookies.set(name, await page.context().cookies());
 };
@@ -226,7 +226,7 @@ const overhang = (): Promise<number> =>
   });
 
 /** Returns how many pixels the page overflows a phone's width. */
-export const overhangOnPhone = async (): Promise<number> => {
+export const overflowOnPhone = async (): Promise<number> => {
   await page.setViewportSize({ width: narrow, height: 800 });
   const found = await overhang();
   await page.setViewportSize({ width: wide, height: 800 });

@@ -10,7 +10,7 @@ import {
   heading,
   inaccessible,
   link,
-  openPageApart,
+  openSeparatePage,
   page,
   verdict,
 } from './fixture.ts';
@@ -58,7 +58,7 @@ export const journeyTests = (): void => {
 export const outageTests = (): void => {
   it('shows a partner outage within five seconds, the orders waiting for it, and the recovery', async () => {
     desk.parts.alerts.start();
-    await openPageApart();
+    await openSeparatePage();
     await page.clock.install();
     await as('Renata Prado', '/operacao');
     await heading('Operação').waitFor();

@@ -1,7 +1,7 @@
 import type { Locator } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { eventually, isWaiting, orderOf } from '../../../test/services/desk.ts';
-import { as, button, desk, heading, inaccessible, link, page, verdict, visitAsStranger } from './fixture.ts';
+import { as, button, desk, heading, inaccessible, link, page, verdict, visitSignedOut } from './fixture.ts';
 
 /**
  * Presses Tab until the target has or contains the focus. Throws if it is unreachable or the focus is
@@ -56,7 +56,7 @@ export const orderByKeyboardTests = (): void => {
       (await desk.place(orderOf('unread_restriction', { contractId: 'TECLADO-1' }))).orderKey,
       isWaiting,
     );
-    await visitAsStranger('/portal/ordens');
+    await visitSignedOut('/portal/ordens');
     await press(button('Entrar com a conta do banco'));
     await press(page.getByRole('button', { name: 'Ana Moreira' }));
     await heading('Ordens').waitFor();

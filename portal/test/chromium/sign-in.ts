@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { button, desk, enterAs, heading, inaccessible, page, visitAsStranger } from './fixture.ts';
+import { button, desk, enterAs, heading, inaccessible, page, visitSignedOut } from './fixture.ts';
 
 const enter = () => button('Entrar com a conta do banco');
 
 export const signInTests = (): void => {
   it('signs a user in, returns to the requested page, and stores no token in the browser', async () => {
-    await visitAsStranger('/portal/ordens?visao=sem-quorum');
+    await visitSignedOut('/portal/ordens?visao=sem-quorum');
     await enter().click();
     await enterAs('Ana Moreira');
     await heading('Ordens').waitFor();
@@ -27,7 +27,7 @@ export const signInTests = (): void => {
 
   it('rejects a sign-in callback that the browser did not initiate', async () => {
     const { issuer } = desk.sandbox;
-    await visitAsStranger(`/session/callback?code=stolen&state=x&iss=${encodeURIComponent(issuer)}`);
+    await visitSignedOut(`/session/callback?code=stolen&state=x&iss=${encodeURIComponent(issuer)}`);
     await page.getByText('Não foi possível entrar').waitFor();
     expect(page.url()).toBe(`${desk.url}/portal/`);
     await enter().waitFor();

@@ -7,7 +7,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { type Catalog, type CatalogEntry, formatTableName, type TableName } from './catalog.ts';
 import { cacheMetadata, readMetadata, writeLocation } from './io.ts';
 import { formatMetadata, type TableMetadata } from './metadata.ts';
-import { countUnread, retireMetadata, withoutOldest } from './retention.ts';
+import { countRetirable, retireMetadata, withoutOldest } from './retention.ts';
 
 export type CommitDeps = { readonly store: Store; readonly catalog: Catalog; readonly clock: () => Date };
 
@@ -117,7 +117,7 @@ const writeNext = async (
     { 'metadata-file': entry.metadataLocation, 'timestamp-ms': metadata['last-updated-ms'] },
   ];
   const version = Number(/\/v?(\d+)[^/]*$/.exec(entry.metadataLocation)?.[1] ?? 0) + 1;
-  const unread = countUnread(log, minKept, now);
+  const unread = countRetirable(log, minKept, now);
   // If this commit is rolled back, the only effect is that the metadata log still names the retired files.
   for (const old of log.slice(0, unread))
     await retireMetadata(deps, old['metadata-file'], metadata).catch(() => {});

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TableMetadata } from './metadata.ts';
-import { countUnread, withoutOldest } from './retention.ts';
+import { countRetirable, withoutOldest } from './retention.ts';
 import { newTableMetadata } from './schema/table-definition.ts';
 
 const tableWith = (count: number, refs: TableMetadata['refs'] = {}): TableMetadata => {
@@ -38,11 +38,11 @@ it('keeps up to 25 recently superseded metadata files for readers that may still
   const log = (...ages: number[]) =>
     ages.map((seconds) => ({ 'metadata-file': '', 'timestamp-ms': now.getTime() - seconds * 1_000 }));
   const second = Array.from({ length: 20 }, (_, at) => 20 - at);
-  expect(countUnread(log(...second), 20, now)).toBe(0);
+  expect(countRetirable(log(...second), 20, now)).toBe(0);
   // The second one was current until half a minute ago.
-  expect(countUnread(log(9_000, 8_000, ...second), 20, now)).toBe(1);
-  expect(countUnread(log(9_000, 8_000, 7_000), 20, now)).toBe(0);
-  expect(countUnread(log(9_000, 8_000, 7_000), 1, now)).toBe(2);
-  expect(countUnread(log(...new Array(1_000).fill(1)), 20, now)).toBe(975);
-  expect(countUnread(log(...new Array(1_000).fill(1)), 500, now)).toBe(500);
+  expect(countRetirable(log(9_000, 8_000, ...second), 20, now)).toBe(1);
+  expect(countRetirable(log(9_000, 8_000, 7_000), 20, now)).toBe(0);
+  expect(countRetirable(log(9_000, 8_000, 7_000), 1, now)).toBe(2);
+  expect(countRetirable(log(...new Array(1_000).fill(1)), 20, now)).toBe(975);
+  expect(countRetirable(log(...new Array(1_000).fill(1)), 500, now)).toBe(500);
 });

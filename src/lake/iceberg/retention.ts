@@ -110,7 +110,7 @@ const readable = { ms: 300_000, files: 25 };
  * Returns how many of the oldest files in the metadata log are past their grace period. At least `minKept`
  * files are always kept.
  */
-export const countUnread = (log: TableMetadata['metadata-log'], minKept: number, now: Date): number => {
+export const countRetirable = (log: TableMetadata['metadata-log'], minKept: number, now: Date): number => {
   const since = now.getTime() - readable.ms;
   // Each was current until the next one was written.
   const recent = log.findIndex((_, at) => (log[at + 1]?.['timestamp-ms'] ?? now.getTime()) > since);

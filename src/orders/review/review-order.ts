@@ -20,7 +20,7 @@ import type { Review } from './review.ts';
 /**
  * Loads an order that is waiting for a review. @throws Problem `not-found`; `conflict` if it is not waiting
  */
-export const orderInDoubt = async (
+export const getOrderAwaitingReview = async (
   deps: Pick<OrdersDeps, 'db' | 'archivedOrder'>,
   reader: Reader,
   orderKey: string,
@@ -91,7 +91,7 @@ export const reviewOrder = async (
   review: Review,
 ): Promise<OrderView> => {
   requirePerson(reader.principal, 'review an order');
-  const order = await orderInDoubt(deps, reader, orderKey);
+  const order = await getOrderAwaitingReview(deps, reader, orderKey);
   const author = reader.principal.subject;
   if (order.createdBy.id === author)
     throw new Problem('second-person-required', 'The creator of an order cannot review it.');

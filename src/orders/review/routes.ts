@@ -21,7 +21,7 @@ import type { DecidingDeps } from '../dependencies.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { addCeilingRoutes } from './ceilings.ts';
 import { questionsSchema, reviewQuestions } from './questions.ts';
-import { orderInDoubt } from './review-order.ts';
+import { getOrderAwaitingReview } from './review-order.ts';
 
 const operation = operationsOf('desk');
 const params = z.object({ orderKey: z.string().max(64) });
@@ -75,7 +75,7 @@ export const reviewRoutes =
         }),
         async (request, reply) => {
           const reader = readerOf(deps, request);
-          const order = await orderInDoubt(deps, reader, request.params.orderKey);
+          const order = await getOrderAwaitingReview(deps, reader, request.params.orderKey);
           const party = order.parties[request.query.party]?.document;
           if (party === undefined) throw new Problem('not-found', 'The order has no such party.');
           const upload = {

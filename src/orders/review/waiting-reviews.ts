@@ -11,7 +11,7 @@ import type { waitingReviewsSchema } from '../view/desk-schema.ts';
 import { type SummaryRow, summaryColumns, summaryOf } from '../view/summary.ts';
 import { doubtsOf } from './doubts.ts';
 import type { Review } from './review.ts';
-import { bindResolutions, orderInDoubt } from './review-order.ts';
+import { bindResolutions, getOrderAwaitingReview } from './review-order.ts';
 
 export type WaitingReviews = z.output<typeof waitingReviewsSchema>;
 
@@ -63,7 +63,7 @@ export const previewReview = async (
   orderKey: string,
   settlements: Review['settlements'],
 ): Promise<Simulation> => {
-  const order = await orderInDoubt(deps, reader, orderKey);
+  const order = await getOrderAwaitingReview(deps, reader, orderKey);
   const settled = await bindResolutions(deps, order, settlements);
   const loaded = await loadOrder(deps.db, { orderKey, now: deps.clock(), freshSeconds: anyAgeSeconds });
   if (!loaded) throw new Error(`order ${orderKey} was deleted while its review was being read`);

@@ -4,7 +4,7 @@ import { minIdAt } from '../../shared/ids.ts';
 import { type FailureReason, type OrderStatus, toStatusEnvelope, type WaitReason } from '../model.ts';
 import { isInStateSql, type SigningState } from '../signing/state.ts';
 import type { countsSchema } from './desk-schema.ts';
-import { areContractsMany, findCompanies, matchingOrdersSql, readSearchTerms } from './search.ts';
+import { findCompanies, matchesManyContracts, matchingOrdersSql, readSearchTerms } from './search.ts';
 import { type OrderSummary, type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
 
 export type OrderFilter = {
@@ -125,7 +125,7 @@ const searchIn = async (
   const narrowed = { conditions, areas: areas === null ? null : add(areas) };
   const [companies, manyContracts] = await Promise.all([
     findCompanies(db, terms),
-    areContractsMany(db, terms),
+    matchesManyContracts(db, terms),
   ]);
   const keys = matchingOrdersSql(terms, { companies, manyContracts }, narrowed, { most, add });
   return `SELECT * FROM envelopes WHERE envelope_id IN (${keys})`;

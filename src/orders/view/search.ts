@@ -54,7 +54,7 @@ export const findCompanies = async (
  * Whether the contract prefix matches very many orders, which determines the query plan. PostgreSQL does not
  * know that contract ids correlate with time, so for a rare prefix it might scan all orders from the newest.
  */
-export const areContractsMany = async (db: Db, { contracts }: SearchTerms): Promise<boolean> => {
+export const matchesManyContracts = async (db: Db, { contracts }: SearchTerms): Promise<boolean> => {
   if (contracts.length === 0) return false;
   // One subquery per pattern, because an index supports LIKE but not LIKE ANY.
   const counts = contracts.map(

@@ -11,7 +11,7 @@ import {
   type Secret,
 } from './declaration.ts';
 import { goldErrors, shapeErrors } from './declaration-schema.ts';
-import { httpFaults, requestSlices } from './http-faults.ts';
+import { httpSourceErrors, requestSlices } from './http-faults.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
 
@@ -75,7 +75,7 @@ const consistencyErrors = (declaration: PipelineDeclaration): string[] => {
     source.kind !== 'stream' || (!('full' in windows) && slices.length === 0),
     'source: a stream needs time windows (not full) and cannot have slices',
   );
-  if (source.kind === 'http') errors.push(...httpFaults(source, declaration));
+  if (source.kind === 'http') errors.push(...httpSourceErrors(source, declaration));
   for (const { kind, onFail } of declaration.checks ?? []) {
     expect(
       onFail !== 'quarantine' || ['not_null', 'accepted_values', 'range', 'reference'].includes(kind),

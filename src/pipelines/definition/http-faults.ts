@@ -46,7 +46,7 @@ const requestFaults = (
 };
 
 /** Returns the inconsistencies in the requests of an HTTP source. */
-export const httpFaults = (source: HttpSource, declaration: PipelineDeclaration): string[] => {
+export const httpSourceErrors = (source: HttpSource, declaration: PipelineDeclaration): string[] => {
   const { parent, incremental } = source;
   const faults = [
     ...requestFaults('source', source, requestSlices(declaration)),

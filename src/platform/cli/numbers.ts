@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import { mayHaveThousands, thousandsAdvice } from '../../shared/written/number.ts';
+import { mayHaveThousands, thousandsSeparatorMessage } from '../../shared/written/number.ts';
 
 /** Returns a parser for an integer option from `min` to `max`. */
 export const integerOption =
@@ -12,7 +12,7 @@ export const integerOption =
   };
 
 const decimalNumber = (text: string): number => {
-  if (mayHaveThousands(text)) throw new InvalidArgumentError(`${thousandsAdvice}.`);
+  if (mayHaveThousands(text)) throw new InvalidArgumentError(`${thousandsSeparatorMessage}.`);
   return Number(text.replace(',', '.'));
 };
 

@@ -3,7 +3,7 @@ import { openEgress } from '../egress.ts';
 import type { S3Location } from './s3-location.ts';
 import {
   idleTimeoutMs,
-  isBusy,
+  isRetryableStatus,
   isTransient,
   maxGetAttempts,
   ObjectChangedError,
@@ -230,7 +230,7 @@ const runLane = ({ location, credentials, clock, client, sign, scratch, take, se
       }
       const text = Buffer.concat(chunks).toString('utf8');
       const failure = responseError(location.storeUrl, task.object.key, status, text);
-      if (isBusy(status)) again(failure);
+      if (isRetryableStatus(status)) again(failure);
       else fail(failure);
     },
     onResponseError: (_, error) => {

@@ -6,7 +6,7 @@ import { type ListPage, type ListRequest, listParameters, parseListPage } from '
 import type { S3Location } from './s3-location.ts';
 import {
   idleTimeoutMs,
-  isBusy,
+  isRetryableStatus,
   isTransient,
   maxGetAttempts,
   responseError,
@@ -88,7 +88,7 @@ export const openS3Get = ({ location, region, credentials, clock }: S3GetDeps): 
           await response.body.text(),
           range,
         );
-        if (!isBusy(response.statusCode)) throw failure;
+        if (!isRetryableStatus(response.statusCode)) throw failure;
       } catch (error) {
         signal?.throwIfAborted();
         if (!(error instanceof Error) || !isTransient(error)) throw error;

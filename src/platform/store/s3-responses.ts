@@ -32,7 +32,7 @@ export const isTransient = (error: Error): boolean => {
 };
 
 /** Whether a status is retryable: throttling or a server error. */
-export const isBusy = (status: number): boolean => status >= 500 || status === 429;
+export const isRetryableStatus = (status: number): boolean => status >= 500 || status === 429;
 
 /** The response body was shorter than expected. */
 export class TruncatedError extends Error {

@@ -3,7 +3,7 @@ import { writeCanonicalJson } from '../../shared/canonical-json.ts';
 import type { QuorumInput, QuorumOutput, Verdict, VerdictReason } from '../contract.ts';
 import { describeAlternative } from './alternatives.ts';
 import { listCoalitions, namesOf } from './bitmask/engine.ts';
-import { findByNumbers } from './find.ts';
+import { solveProblem } from './find.ts';
 import type { Findings, Problem } from './findings.ts';
 import type { PersonFacts } from './people.ts';
 import { repairsOf } from './people.ts';
@@ -48,7 +48,7 @@ export const hashOf = (input: QuorumInput): string => {
  * Decides a prepared input. An input can be prepared once and decided repeatedly, with the same result.
  * `find` selects the search algorithm, which does not affect exact results.
  */
-export const decidePrepared = (prepared: Prepared, find = findByNumbers): Decision => {
+export const decidePrepared = (prepared: Prepared, find = solveProblem): Decision => {
   const { ids, input, people } = prepared;
   const rules = assessRules(prepared);
   const problem = toProblem(prepared, rules);

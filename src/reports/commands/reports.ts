@@ -6,7 +6,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { typedDate } from '../../shared/written/date.ts';
 import { type CommandDeps, operatorOf, withDeps } from '../dependencies.ts';
 import { reportKinds } from '../kinds/kinds.ts';
-import { checkFree, pipeOut, writeOut } from '../rendering/file-output.ts';
+import { checkOutputPath, pipeOut, writeOut } from '../rendering/file-output.ts';
 import { runReport } from '../rendering/run.ts';
 import { isEnded, type Report, type ReportStatus } from '../report.ts';
 import { parseReportBody } from '../requests/body.ts';
@@ -116,7 +116,8 @@ export const newCommand = async (context: CliContext, kind: string, options: New
   if (options.out !== undefined && !options.wait)
     throw new ExpectedError('--out cannot be combined with --no-wait');
   checkOutput(options);
-  if (options.out !== undefined && options.out !== '-') await checkFree(options.out, options.force ?? false);
+  if (options.out !== undefined && options.out !== '-')
+    await checkOutputPath(options.out, options.force ?? false);
   const body = bodyOf(kind, options);
   await withDeps(context, { addsJobs: !options.dryRun }, async (deps) => {
     if (options.dryRun) {
@@ -227,7 +228,7 @@ const downloadFile = async (
   id: string,
   { purpose, out, force = false }: DownloadOptions,
 ): Promise<{ file: string; bytes: number; sha256: string } | undefined> => {
-  if (out !== '-') await checkFree(out, force);
+  if (out !== '-') await checkOutputPath(out, force);
   const { file } = await permitDownload(deps, operatorOf(purpose), id);
   const stream = (await deps.store.get(file.key)).stream();
   if (out === '-') {
@@ -247,7 +248,7 @@ export const subjectCommand = async (
   cpf: string,
   { purpose, out = '-', force = false, json }: SubjectOptions,
 ): Promise<void> => {
-  if (out !== '-') await checkFree(out, force);
+  if (out !== '-') await checkOutputPath(out, force);
   const document = cpf === '-' ? (await buffer(context.stdin)).toString('utf8').trim() : cpf;
   await withDeps(context, { addsJobs: false }, async (deps) => {
     const found = await subjectReport(

@@ -12,7 +12,7 @@ const taken = (path: string): ExpectedError =>
  * Checks the output path before any work, so that a file that cannot be saved is not fetched.
  * @throws ExpectedError if the path exists and `force` is not set
  */
-export const checkFree = async (path: string, force: boolean): Promise<void> => {
+export const checkOutputPath = async (path: string, force: boolean): Promise<void> => {
   const free = await access(path).then(
     () => false,
     () => true,

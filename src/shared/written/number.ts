@@ -94,4 +94,5 @@ export const readCents = (text: string, mark?: DecimalMark): bigint | undefined 
 export const mayHaveThousands = (text: string): boolean => /^\s*[-+]?[1-9]\d{0,2}[.,]\d{3}\s*$/.test(text);
 
 /** The error message for a number that `mayHaveThousands` flags. */
-export const thousandsAdvice = 'expected a number without a thousands separator, such as 30000 or 1.5';
+export const thousandsSeparatorMessage =
+  'expected a number without a thousands separator, such as 30000 or 1.5';

@@ -45,7 +45,7 @@ const secretOf = ({ headers }: Pick<FastifyRequest, 'headers'>): string | undefi
  * (`none`).
  * @throws Problem `forbidden`
  */
-export const requireOwnPage = ({
+export const requireSameOrigin = ({
   method,
   headers,
   host,
@@ -79,7 +79,7 @@ const sessionOf = async (
 ): Promise<Session | null> => {
   const secret = secretOf(request);
   if (secret === undefined) return null;
-  requireOwnPage(request);
+  requireSameOrigin(request);
   const now = clock();
   const session = await readSession(db, secret, { now });
   if (!session?.tokens.refresh || !isStale(session.tokens)) return session;
@@ -341,7 +341,7 @@ export const sessionRoutes =
         },
       },
       async (request, reply) => {
-        requireOwnPage(request);
+        requireSameOrigin(request);
         const secret = secretOf(request);
         const home = `${originOf(request)}/portal/`;
         const now = clock();

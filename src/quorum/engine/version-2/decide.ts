@@ -9,7 +9,7 @@ import type {
   Verdict,
   VerdictReason,
 } from '../../contract.ts';
-import { findByNumbers } from '../find.ts';
+import { solveProblem } from '../find.ts';
 import { type Findings, PROVABLE, type SearchResult } from '../findings.ts';
 import { findNearest } from './nearest.ts';
 import type { Ranks } from './search.ts';
@@ -97,7 +97,7 @@ const nothingOf = ({ signed }: QuorumInput) => ({
 
 const search = (standing: Standing, ranks: Ranks, arranged: Arranged): Findings => {
   const { signed, limit } = standing.input;
-  return findByNumbers({
+  return solveProblem({
     ...toProblem(standing, ranks, arranged, STRICT),
     signed: signed?.map((id) => ranks.rankOf.get(id) ?? 0),
     limit: limit ?? 50,

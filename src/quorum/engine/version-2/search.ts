@@ -1,6 +1,6 @@
 import type { QuorumInput } from '../../contract.ts';
 import { listCoalitions, namesOf } from '../bitmask/engine.ts';
-import { findByNumbers } from '../find.ts';
+import { solveProblem } from '../find.ts';
 import type { Problem, SearchResult } from '../findings.ts';
 import type { Arranged, Candidate, Reading } from './slots.ts';
 import { arrange, isUsable } from './slots.ts';
@@ -61,7 +61,7 @@ export const firstCoalition = (
       ? { answer: open, coalition: [] }
       : { answer: 'yes', coalition: namesOf(first, ranks.ids) };
   }
-  const { byEligible, coalitions } = findByNumbers(problem);
+  const { byEligible, coalitions } = solveProblem(problem);
   const coalition = (coalitions.minimal[0] ?? []).map((rank) => ranks.ids[rank] ?? '');
   return { answer: byEligible === 'no' ? open : byEligible, coalition };
 };
