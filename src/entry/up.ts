@@ -160,7 +160,7 @@ const alreadyUp = (home: string, record: UpRecord | undefined): ExpectedError =>
     1,
   );
 
-/** Before anything is started: who has a port in use learns it at once, and which lastro it is where it is ours. */
+/** Checks the ports before anything starts. The error says if another Lastro process holds one. */
 const checkPorts = async (config: Config, sandbox: boolean): Promise<void> => {
   const {
     LASTRO_HOME: home,

@@ -12,7 +12,7 @@ const days = 5;
 type Change = { readonly id: number; readonly v: number; readonly day: number; readonly status: string };
 
 const scenario = fc.record({
-  /** By day. Without `newest`, only the last change of a key in a day is published. */
+  /** The changes of each day. Without `newest`, only the last change of a key in a day is published. */
   feed: fc.array(
     fc.array(
       fc.record({ id: fc.integer({ min: 1, max: 3 }), status: fc.constantFrom('open', 'paid', 'deleted') }),

@@ -57,12 +57,11 @@ export const openFixture = async (): Promise<void> => {
     env: {
       AWS_ENDPOINT_URL_DYNAMODB: table.url,
       PORTAL_SCOPE,
-      MANDATES_FIRST: 'true',
       WEBHOOK_ALLOW_PRIVATE: 'true',
       // Disable automatic redrives, so that dead jobs stay until a user resends them.
       ALERT_ACTIONS: 'off',
       ALERT_RULES: fileURLToPath(new URL('../../../monitoring/rules.yml', import.meta.url)),
-      // As under `lastro up`.
+      // Stored mandates take precedence over the sandbox's partners, as under `lastro up`.
       MANDATES_FIRST: 'true',
       SIGNATURE_TRUST: trustFile,
     },

@@ -36,9 +36,9 @@ export type Domain = {
   readonly feedback: boolean;
   /** JSON Schema of a changed record, from `<domain>.schema.json`. */
   readonly schema: object | undefined;
-  /** From `-- dialect: trino`. */
+  /** The SQL dialect, from the file's `-- dialect:` line. */
   readonly dialect?: Dialect | undefined;
-  /** From `-- readers: lake`, `admin` or a list of areas. */
+  /** The readers, from the file's `-- readers:` line: `lake`, `admin` or a list of areas. */
   readonly readers?: Readers | undefined;
   /**
    * From `-- declassify: reason`. If set, the model does not inherit the masks and row filter of the events.

@@ -17,7 +17,7 @@ export type Leftovers = {
 export type Searched = Pick<PersonErased, 'desk' | 'mandates'> & {
   readonly dryRun: boolean;
   readonly isHeld: boolean;
-  /** After the erasure; in a dry run, instead of it. */
+  /** The copies found after the erasure or, in a dry run, before any change. */
   readonly database: readonly DatabaseFinding[];
   readonly store: readonly StoreFinding[];
   readonly lake: LakeErasure;

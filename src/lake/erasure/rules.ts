@@ -65,7 +65,7 @@ export type RowRule = {
   /** The rows that change. */
   readonly erasable: string;
   readonly deleted: string;
-  /** For `SELECT * REPLACE`. */
+  /** The anonymising expressions, as items of `SELECT * REPLACE`. */
   readonly replacements: readonly string[];
   /** The person's rows that a hold keeps, and those that a retention period keeps. */
   readonly held: string;

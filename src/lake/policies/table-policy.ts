@@ -20,7 +20,7 @@ export type TablePolicy = {
   readonly readers: Readers;
   /** The column by which a token sees only the rows of its areas. */
   readonly area: string | undefined;
-  /** By name in lower case. */
+  /** The personal columns, keyed by lower-case name. */
   readonly personal: ReadonlyMap<string, PersonalColumn>;
   /** What the personal columns may be granted for. */
   readonly purposes: readonly string[];

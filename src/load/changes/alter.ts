@@ -34,7 +34,10 @@ import { typedText } from './typed-text.ts';
 
 export type AlterRequest = {
   readonly table: string;
-  /** By column. The conventions replace those of the recipe, and apply to text that changes its type. */
+  /**
+   * The new type of each column. The conventions replace those of the recipe, and apply to text that changes
+   * its type.
+   */
   readonly reader: Pick<InspectOptions, 'types' | 'decimal' | 'dateOrder' | 'timeZone'>;
   /** New names, by old name. */
   readonly rename?: Readonly<Record<string, string>>;

@@ -16,7 +16,7 @@ import { withLoadedTable } from './owned-table.ts';
 export type Dropped = {
   /** The table, and its quarantine if it has one. */
   readonly tables: readonly string[];
-  /** Until when the files are kept for a restore. Null if there is no recovery window. */
+  /** The time until which the files are kept for a restore. Null if there is no recovery window. */
   readonly filesKeptUntil: string | null;
 };
 

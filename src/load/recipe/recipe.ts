@@ -36,16 +36,16 @@ const columnSchema = z.strictObject({
   /** What files call the column, if not by its name. */
   titles: z.array(z.coerce.string()).optional(),
   ...conventions,
-  /** For a column that is not in the file. */
+  /** The origin of a column that is not in the file. */
   from: z.enum(['file', 'line', 'run', 'name', 'constant']).optional(),
-  /** Of a constant. Without it, each load must state one. */
+  /** The value of a constant column. If absent, each load must state one. */
   value: z.string().optional(),
 });
 
 const recipeSchema = z.strictObject({
   /** False for a table from before recipes: its types change only with `--evolve`. */
   evolve: z.boolean().optional(),
-  /** Of the files in which the conventions were found. */
+  /** The separator of the files in which the conventions were found. */
   separator: z.string().max(1).optional(),
   header: z.literal(false).optional(),
   ...conventions,

@@ -23,7 +23,7 @@ export type TableChanges = {
   readonly changes: Change[];
   /** The files that have the load's rows. */
   readonly written: readonly DataFile[];
-  /** Of a load with a key. */
+  /** The number of rows written, for a load with a key. */
   readonly rows?: number;
   readonly updated?: number;
 };

@@ -33,7 +33,7 @@ const spellingIn = async ({ session }: Work, values: string, shape: Shape): Prom
   return found?.['punctuated'] ? 'punctuated' : undefined;
 };
 
-/** By the first rows of the table's first and last file. */
+/** Detects how the table spells a CPF or CNPJ column, from the first rows of its first and last file. */
 const spellingOfTable = async (work: Work, name: string, shape: Shape): Promise<Spelling | undefined> => {
   const { deps, request, target } = work;
   if (request.replace || !target.columns.some((column) => column.name === name)) return undefined;

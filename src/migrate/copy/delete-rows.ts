@@ -37,7 +37,7 @@ export const deleteRows = async (
   const rows = `FROM ${path} WHERE ${condition ?? 'true'}`;
   const { rows: reached } = await tx.query<Reached>(reachedSql, [migration, path]);
   for (const { name, link, own, referenced } of reached) {
-    // So that no row arrives between the check and the deletion.
+    // Locks the table, so that no row arrives between the check and the deletion.
     await tx.query(`LOCK TABLE ${name} IN SHARE MODE`);
     const { rowCount } = await tx.query(
       `SELECT FROM ${name} WHERE (${own}) IN (SELECT ${referenced} ${rows}) LIMIT 1`,

@@ -49,7 +49,7 @@ export type LeasedMigration = {
   readonly journal: Journal;
   readonly target: Target;
   readonly targetName: string;
-  /** As the command found it. */
+  /** The migration's record at the start of the command. */
   readonly record: MigrationRecord;
 };
 

@@ -10,7 +10,7 @@ import type { Phase } from './phases.ts';
 /** What source and target both had when the source was frozen. */
 export type Proof = {
   readonly jws: string;
-  /** By table of the source. `root`: see `rootOf`. */
+  /** The proved ranges of each source table, with their root hash (see `rootOf`). */
   readonly tables: Readonly<
     Record<string, { readonly root: string; readonly ranges: readonly StagedRange[] }>
   >;
@@ -28,7 +28,7 @@ export type MigrationRecord = {
   readonly source: string;
   /** Names the journal that the notes of loaded ranges refer to. */
   readonly pairing: string | null;
-  /** Of the last cutover. */
+  /** The proof of the last cutover. */
   readonly proof: Proof | null;
 };
 

@@ -81,7 +81,7 @@ const hasChanges = async (
   // The source cannot hold two rows whose keys it rounds to one.
   if (expected.size < pairs.length) return false;
   let isComplete = true;
-  // To the end: a read that is abandoned closes the connection.
+  // Reads to the end, because an abandoned read closes the connection.
   for await (const line of linesIn(sourceText(server, table))) {
     const key = keyOf(line);
     const found = expected.get(key);

@@ -9,7 +9,7 @@ const minRatio = 0.8;
 
 export type SegmentApproval = Segment & {
   readonly rate: number;
-  /** Of its approval rate to the highest of the group; undefined for a small segment. */
+  /** The segment's approval rate divided by the highest of its group; undefined for a small segment. */
   readonly ratio: number | undefined;
   /** The ratio is below four fifths, and the rates differ by more than three standard errors. */
   readonly isAdverse: boolean;

@@ -12,7 +12,7 @@ import { gate } from './gate.ts';
 import { variableObjections } from './variables.ts';
 
 export type Candidacy = {
-  /** With the cut-off that it would decide by. */
+  /** The candidate model, with the cut-off that it would decide by. */
   readonly artefact: Artefact;
   readonly declaration: ModelDeclaration;
   readonly evaluation: Evaluation;

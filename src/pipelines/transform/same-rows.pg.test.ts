@@ -159,7 +159,7 @@ it('a definition without the common rules keeps its names, row hashes and reject
     added: 2,
     quarantined: 2,
   });
-  // As release 0.3.0 wrote them.
+  // The expected rows are those that release 0.3.0 wrote.
   expect(await fixture.rows('silver.strict', 'id, texto, n__contrato, hash_linha')).toEqual([
     { id: 1, texto: '', n__contrato: '10.5', hash_linha: '5a971455ce2654e402dd8761ea8c7a83' },
     { id: 2, texto: 'a\n\0\x1b\x1f"ç', n__contrato: null, hash_linha: '7b7b54f498f734407cea7a731b9047bb' },

@@ -37,7 +37,7 @@ export type Outcome = { status: SignatureStatus; code: CheckCode; reason: string
 export type Holder = {
   /** `unknown`: the certificate has no CPF or CNPJ, or contradicts itself. */
   holder: 'person' | 'company' | 'seal' | 'unknown';
-  /** Only for a `person`. */
+  /** The holder's CPF. Null for a company or a seal. */
   cpf: string | null;
   cnpj: string | null;
   name: string | null;
@@ -76,7 +76,7 @@ export type TrustStore = {
 };
 
 export type CheckOptions = {
-  /** Without it nothing is `valid`. */
+  /** The trust store. Without it nothing is `valid`. */
   readonly trust: TrustStore | undefined;
   readonly now: Date;
   /** Makes missing revocation data `indeterminate` instead of a caveat. */
@@ -95,7 +95,7 @@ export const pdfLimits = {
   /** Levels of form fields and of ASN.1. */
   nesting: 48,
   chainLength: 8,
-  /** Of one stream, and of all streams that the check decodes. */
+  /** Limits on the decoded size of one stream, and of all streams together. */
   streamBytes: 64 * 1_048_576,
   decodedBytes: 512 * 1_048_576,
   seconds: 30,

@@ -10,7 +10,7 @@ export type FileStart = {
 
 /** A format with neither `open` nor `relation` is recognised only so that it can be refused by name. */
 export type FileFormat = {
-  /** As a message names a file of this format: `a Parquet file`. */
+  /** The format's name in messages, such as `a Parquet file`. */
   readonly label: string;
   readonly matches: (file: FileStart) => boolean;
   /** For a refused format: what to do instead. Default: save it as CSV or XLSX. */

@@ -75,7 +75,7 @@ export const plainMissing = ({ type, missing }: Column): string | undefined =>
 
 /** How DuckDB reads a staged column that holds both plain cells and the values of the other rows. */
 export type StagedColumn = {
-  /** For `read_csv`. */
+  /** The column's type in the `read_csv` call. */
   readonly type: string;
   readonly value: (cell: string) => string;
   /** Writes the canonical text of a value so that it cannot be mistaken for another plain cell. */

@@ -17,7 +17,7 @@ export type StagedRows = {
 };
 
 export type StageOptions = {
-  /** For the temporary files. */
+  /** The folder for the temporary files. */
   readonly folder: string;
   readonly withLines?: boolean;
   /** Called for each row that does not fit. */

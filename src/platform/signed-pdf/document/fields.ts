@@ -9,7 +9,7 @@ export type Field = {
   readonly name: string;
   readonly isSignature: boolean;
   readonly value: PdfObject | undefined;
-  /** From the entry of the form's `Fields` down to the field itself. */
+  /** The field's ancestors and the field itself, starting from its entry in the form's `Fields`. */
   readonly path: readonly PdfDict[];
   readonly widgets: readonly PdfDict[];
 };

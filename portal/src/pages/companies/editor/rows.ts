@@ -78,7 +78,7 @@ export type Field = {
   readonly sets?: unknown;
   /** A list's fields, the name of one of its rows, and the label of its button if that differs. */
   readonly rows?: { readonly one: string; readonly add?: string; readonly fields: readonly Field[] };
-  /** For a member that is not stored under `name` as it is shown. */
+  /** Reads the field's value from the record, if it is not stored under `name` in the form that is shown. */
   readonly read?: (item: Item) => unknown;
   readonly write?: (value: unknown, values: Values) => Item;
   /** Values that follow from a change of this field. Other fields that the user has set keep theirs. */

@@ -12,7 +12,7 @@ import { backfillWindows } from '../../../due-windows.ts';
 
 let database: TestDatabase;
 let fixture: PipelineFixture;
-/** By day of January: the pages of that day. */
+/** The API's pages for each day of January. */
 let feed: Record<number, object[][]> = {};
 let now = 0;
 beforeAll(async () => {
