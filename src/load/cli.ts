@@ -66,6 +66,7 @@ export const register: RegisterCommands = (program, context) => {
       "fail if more than this many rows are invalid (default: half of a file's rows)",
       integerOption(0),
     )
+    .option('--ignore-totals', 'load the rows of a file whose total disagrees with them')
     .option('--force', 'load files that were loaded before, and let --replace empty the table')
     .option(
       '--readers <who>',

@@ -39,6 +39,7 @@ import type { Part } from './writing/relations.ts';
 import { planColumns, retypedRows, type SchemaPlan } from './writing/retype.ts';
 import { type Schema, zoneIn } from './writing/schema.ts';
 import { dropIfNeverWritten, findTarget, prepareTable } from './writing/target.ts';
+import { checkTotals } from './writing/totals.ts';
 
 export type { LoadDeps, LoadRequest } from './request.ts';
 export { rollbackLoad } from './rollback.ts';
@@ -86,6 +87,7 @@ const summaryOf = (
     files,
     target.columns.length > 0 ? `${advice} lastro table alter ${request.table} --type COLUMN=TYPE` : '',
   );
+  checkTotals(request, files);
   const rows = sum(files.map((file) => file.rows));
   if (request.replace && rows === 0 && target.columns.length > 0 && !request.force)
     throw new ExpectedError(

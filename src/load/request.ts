@@ -41,6 +41,8 @@ export type LoadRequest = {
   readonly force?: boolean;
   /** Fail if more rows than this do not fit. Default: half of a file's rows. */
   readonly maxQuarantined?: number;
+  /** Load the rows of a file whose total disagrees with them. */
+  readonly ignoreTotals?: boolean;
   readonly readers?: TableDefinition['readers'];
   /** Personal columns to add to those that the table already declares. */
   readonly personal?: Readonly<Record<string, Partial<PersonalColumn>>> | undefined;

@@ -16,7 +16,15 @@ export type LoadFlags = ReaderFlags &
   PersonalFlags &
   Pick<
     LoadRequest,
-    'replace' | 'key' | 'evolve' | 'force' | 'maxQuarantined' | 'readers' | 'origin' | 'fromName'
+    | 'replace'
+    | 'key'
+    | 'evolve'
+    | 'force'
+    | 'maxQuarantined'
+    | 'readers'
+    | 'origin'
+    | 'fromName'
+    | 'ignoreTotals'
   > & {
     readonly recipe?: string;
     readonly constant?: LoadRequest['constants'];
@@ -105,6 +113,7 @@ export const loadCommand = async (
   const request: LoadRequest = {
     ...{ from, table, replace, key, evolve, force, maxQuarantined, readers },
     personal: personalOf(flags),
+    ignoreTotals: flags.ignoreTotals,
     ...{ origin: flags.origin, fromName: flags.fromName, constants: flags.constant },
     recipe: flags.recipe === undefined ? undefined : readRecipe(flags.recipe),
     reader: readerOptions(flags),

@@ -203,3 +203,68 @@ describe('advice', () => {
 it('loads a table that is cut into daily files to the rows of the whole', async () => {
   expect((await checkDailyFiles(t, 5, 1)).files).toBeGreaterThan(9);
 });
+
+describe('JSON strings in a column of numbers', () => {
+  const json = async (table: string, record: object, ...args: string[]): Promise<LoadSummary> =>
+    t.load(await t.file(`${count++}.ndjson`, `${JSON.stringify(record)}\n`), table, ...args);
+
+  it('asks for an ambiguous decimal mark, and reads one that is proved', async () => {
+    await expect(json('r.quoted', { v: '1.250' }, '--type', 'v=double')).rejects.toThrow('pass --decimal');
+    await put('r.quoted', 'id;v\n1;0,50\n');
+    await expect(json('r.quoted', { id: 2, v: '1.250' })).rejects.toThrow('pass --decimal');
+    await json('r.quoted', { id: 2, v: '1.250' }, '--decimal', 'comma');
+    await json('r.quoted', { id: 3, v: '1.250,75' });
+    await json('r.quoted', { id: 4, v: '7.1234' });
+    expect(await t.rows('SELECT v::DOUBLE FROM r.quoted ORDER BY id')).toEqual([
+      [0.5],
+      [1250],
+      [1250.75],
+      [7.1234],
+    ]);
+  });
+
+  it('keeps the leading zeros of a key', async () => {
+    await json('r.quoted_key', { id: 123 }, '--key', 'id');
+    await json('r.quoted_key', { id: '0123' }, '--key', 'id');
+    expect(await t.rows('FROM r.quoted_key ORDER BY id')).toEqual([['0123'], ['123']]);
+  });
+});
+
+describe('a chart of accounts', () => {
+  it('tells 1.10 from the 1.1 of an earlier file', async () => {
+    await put('r.chart', 'conta;n\n1.1;1\n1.2;2\n');
+    expect((await put('r.chart', 'conta;n\n1.10;3\n', '--key', 'conta')).updated).toBe(0);
+  });
+});
+
+describe('a total in doubt', () => {
+  const start = 'nome;valor\nShell;10,00\nIpiranga;20,00\n';
+
+  it('stops the load until an option says what the line is', async () => {
+    const text = `${start}Total;45,00\n`;
+    await expect(put('r.total', text)).rejects.toThrow(
+      /states 45.00 .* add up to 30.00, so nothing was loaded/,
+    );
+    expect((await put('r.total', text, '--ignore-totals')).rows).toBe(2);
+    expect((await put('r.total_kept', text, '--keep-totals')).rows).toBe(3);
+  });
+
+  it.each([
+    ['nome;valor\nTotal;50,00\n', 'DISAGREES'],
+    ['nome;valor\nTotal;30,00\na;10,00\nb;20,00\n', 'line 2 may be data or a total'],
+    ['nome;valor\na;10,00\nTotal agência 1;10,00\n', 'line 3 may be data or a total'],
+  ])('stops at %j', async (text, problem) => {
+    await expect(put('r.doubt', text, '--dry-run')).rejects.toThrow(problem);
+  });
+
+  it.each([
+    ['an average', 'nome;valor;taxa\na;10,00;1,5\nb;20,00;2,5\nTotal;30,00;2,1\n', 2],
+    ['a total of all rows', `${start}Total de créditos;10,00\nTotal;30,00\n`, 2],
+    ['a count of lines', `${start}Total de registros;4\n`, 2],
+    ['rounding', `${start}Total;30,01\n`, 2],
+    ['a quarantined row', `${start}a;b;5,00\nTotal;35,00\n`, 2],
+    ['a company of that name', 'nome;valor\nTotal;45,00\nShell;10,00\nIpiranga;20,00\n', 3],
+  ])('goes on if %s explains it', async (_, text, rows) => {
+    expect((await put('r.doubt', text, '--dry-run')).rows).toBe(rows);
+  });
+});

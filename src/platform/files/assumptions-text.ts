@@ -3,6 +3,7 @@ import { titleKey } from '../columns/names.ts';
 import type { Column, ColumnOptions } from './tables/columns.ts';
 import type { SkipReason } from './tables/layout.ts';
 import type { Assumptions } from './tables/table.ts';
+import type { TotalCheck } from './tables/totals.ts';
 
 const separators: Readonly<Record<string, string>> = {
   '\t': 'separator tab',
@@ -37,15 +38,21 @@ export const formatText = ({
   return `sheet "${sheet}"${others.length > 0 ? ` (not read: ${others.join(', ')})` : ''}, ${header}`;
 };
 
+/** The result of comparing one number of a total with the rows. */
+export const totalText = ({ line, column, stated, sum, agrees, isData }: TotalCheck): string => {
+  if (agrees)
+    return isData
+      ? `line ${line} may be data or a total: its ${stated} for "${column}" is the sum of the other rows`
+      : `the total of "${column}" on line ${line} agrees with the rows: ${stated}`;
+  const sums = `states ${stated} for "${column}", but the rows add up to ${sum}`;
+  return isData
+    ? `line ${line} was read as data: it looks like a total and ${sums}`
+    : `the total on line ${line} DISAGREES: it ${sums}`;
+};
+
 /** One line for each total that was compared with the rows, and for each of the format's own notes. */
 export const checkedTexts = ({ totals = [], notes = [] }: Assumptions): string[] => [
-  ...totals.map(({ line, column, stated, sum, agrees, isData }) => {
-    if (agrees) return `the total of "${column}" on line ${line} agrees with the rows: ${stated}`;
-    const sums = `states ${stated} for "${column}", but the rows add up to ${sum}`;
-    return isData
-      ? `line ${line} was read as data: it looks like a total and ${sums}`
-      : `the total on line ${line} DISAGREES: it ${sums}`;
-  }),
+  ...totals.map(totalText),
   ...notes,
 ];
 

@@ -2,7 +2,7 @@ import { openDecoder } from '../encoding.ts';
 import { FileError } from '../file-error.ts';
 import { layoutAdvice } from '../fixed-width/layout.ts';
 import { blocksOf, headOf, type Source, tailOf } from '../source.ts';
-import { detectDialect, separatorLine } from '../tables/csv-dialect.ts';
+import { detectDialect, hasOnlyDecimalCommas, separatorLine } from '../tables/csv-dialect.ts';
 import { openCsvSplitter } from '../tables/csv-records.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { mode } from '../tables/rows.ts';
@@ -14,14 +14,16 @@ const decodeAll = (source: Source, bytes: Buffer, { encoding }: RecordOptions): 
 };
 
 /** Whether lines without a separator are records of one length, or text that is aligned in columns. */
-const hasFixedWidths = (text: string): boolean => {
+const hasFixedWidths = (text: string, separator: string): boolean => {
+  if (separator !== '' && (separator !== ',' || !hasOnlyDecimalCommas(text))) return false;
   const lines = text.split(/[\r\n]+/, 200).filter((line) => line.length > 1);
   const usual = mode(lines.map(({ length }) => length));
   const isMost = (test: (line: string) => boolean): boolean =>
     lines.filter(test).length >= 0.8 * lines.length;
   // A barcode or an invoice key has up to 48 digits.
+  const areRecords = separator === '' && usual > 60;
   return (
-    lines.length > 1 && isMost((line) => (usual > 60 && line.length === usual) || /\S {2,}\S/.test(line))
+    lines.length > 1 && isMost((line) => (areRecords && line.length === usual) || /\S {2,}\S/.test(line))
   );
 };
 
@@ -40,7 +42,7 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
     lines === sample ? sample : lines.replace(/(?<=[\r\n])[^\r\n]*$/, ''),
     options,
   );
-  if (dialect.separator === '' && options.separator === undefined && hasFixedWidths(lines))
+  if (options.separator === undefined && hasFixedWidths(lines, dialect.separator))
     throw new FileError(
       'unsupported-format',
       source,

@@ -141,12 +141,12 @@ const inferKind = (title: string, profile: Profile, purpose: string): ValueKind 
   const { kind, share } = mainKind(profile);
   const { digits, flags } = profile;
   const isCode = flags.code || (hasWord(title, codeWords) && !hasWord(title, /^(qtde?|total|tem|possui)$/));
-  // In a chart of accounts, 1.1 and 1.10 are two accounts.
+  // In a chart of accounts, 1.1 and 1.10 are two accounts. A stored column may get its 1.10 from a later file.
   const isOutline =
     hasWord(title, accountWords) &&
     !hasWord(title, moneyWords) &&
     profile.marks.counts['.'] > 0 &&
-    digits['.'].minScale < digits['.'].scale &&
+    (digits['.'].minScale < digits['.'].scale || (purpose === 'store' && digits['.'].scale === 1)) &&
     !flags.currency;
   if (kind === 'number' && (isCode || isOutline)) return 'text';
   if (share === 1) return kind;
@@ -271,9 +271,13 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
   if (given && keptOrWidenedType(subject, given, options).type === 'string')
     return textColumn(title, profile, false);
   const stated = optionFor(options.decimal, title, alias);
+  // The decimal comma of a table's CSV files says little about the strings in a JSON file.
+  const isResaved =
+    contexts.decimal.isResaved ||
+    (flags.quoted === true && known.decimal === ',' && options.known?.separator !== undefined);
   const { choice: decimal, proved } = stated
     ? { choice: stated, proved: undefined }
-    : chooseConvention(subject, profile.marks, known.decimal, contexts.decimal);
+    : chooseConvention(subject, profile.marks, known.decimal, { ...contexts.decimal, isResaved });
   const mark = decimal ?? '.';
   const typed = given
     ? keptOrWidenedType(subject, given, options, mark)

@@ -60,6 +60,9 @@ const breaksQuotes = ({ rows }: Candidate): boolean =>
     ).length >
   rows.length;
 
+/** Whether every comma stands between two digits. */
+export const hasOnlyDecimalCommas = (text: string): boolean => !/\D,|,\D/.test(text);
+
 /** Finds the separator in the start of a file, unless it is given, and the usual number of cells in a row. */
 export const detectDialect = (start: string, given: Partial<CsvDialect>): CsvDialect => {
   const { quote } = given;
@@ -81,7 +84,10 @@ export const detectDialect = (start: string, given: Partial<CsvDialect>): CsvDia
     (one) => one.width > 2 && one.count > maxCount && regularFrom(one) !== Infinity && !breaksQuotes(one),
   );
   if (rare) return { separator: rare.separator, quote, width: rare.width };
-  const frequent = candidates.filter(({ count }) => count >= maxCount / 2);
+  const common = candidates.filter(({ count }) => count >= maxCount / 2);
+  // Beside another separator, commas that stand only between digits are decimal marks, however regular they are.
+  const hasDecimalCommas = common.length > 1 && hasOnlyDecimalCommas(sample);
+  const frequent = common.filter(({ separator }) => separator !== ',' || !hasDecimalCommas);
   const chosen =
     frequent
       .filter((one) => regularFrom(one) !== Infinity)

@@ -37,6 +37,10 @@ describe('totals', () => {
     'Total;;300,00\nValores em reais;;',
     'Sul Total;;300,00',
     ';;300,00',
+    'Somatório;;300,00',
+    'Totalizador;;300,00',
+    'Total;-;300,00',
+    'Total;BR;300,00',
   ])('skips and checks %j', async (end) => {
     const { rows, notes } = await read(`${start}${end}\n`);
     expect(rows).toEqual(['Ana|SP|100.00', 'Bia|RJ|200.00']);
@@ -52,6 +56,28 @@ describe('totals', () => {
 
   it('keeps rows that merely add up', async () => {
     expect((await read('id;n\n1;10\n2;20\n3;30\n')).rows).toHaveLength(3);
+  });
+
+  it('skips a total after a date, and keeps a row whose key alone adds up', async () => {
+    const dated = 'dia;nome;valor\n25/03/2026;a;10,00\n25/03/2026;b;20,00\n25/03/2026;Total;30,00\n';
+    expect((await read(dated)).rows).toHaveLength(2);
+    const payments = await workbookOf([
+      ['id', 'tipo', 'valor'],
+      [1, 'Parcial', 5],
+      [2, 'Parcial', 6],
+      [3, 'Total', 70],
+    ]);
+    expect((await read(payments)).rows).toHaveLength(3);
+  });
+
+  it.each(['B2+B3', 'ROUND(SUM(B2:B3),2)', 'SUBTOTAL(109,Tabela1[Saldo])'])('skips =%s', async (formula) => {
+    const rows = [
+      ['Filial', 'Saldo'],
+      ['Sul', 10],
+      ['Norte', 25],
+      ['Carteira', { formula, value: 35 }],
+    ];
+    expect((await read(await workbookOf(rows))).rows).toHaveLength(2);
   });
 
   it('reports a total that disagrees with both sums', async () => {
@@ -92,12 +118,19 @@ describe('layouts', () => {
     ['email\nana@example.com\nrui@example.com\n', 'email', 'ana@example.com'],
     ['Conta;Saldo\n1.10;20,00\n1.1;10,00\n', 'Conta|Saldo', '1.10|20.00'],
     ['Histórico;Valor\nTARIFA;32,90 D\nPIX;1.250,50 C\n', 'Histórico|Valor', 'TARIFA|-32.90'],
+    ['nome;valor\na;10,00\nb;c;20,00\nd;40,00\n', 'nome|valor', 'a|10.00'],
     ['Nome;Apto\nAna;12 D\n', 'Nome|Apto', 'Ana|12 D'],
     ['[{"dia":"a]\\"","v":[1,{"x":2}]},\n {"dia":"b"}]', 'dia|v', 'a]"|[1,{"x":2}]'],
     ['{\n  "a": 1,\n  "b": [1]\n}\n', 'a|b', '1|[1]'],
   ])('reads %j', async (text, header, row) => {
     const table = await read(text);
     expect([table.header, table.rows[0]]).toEqual([header, row]);
+  });
+
+  it('does not split aligned text at its decimal commas', async () => {
+    await expect(read('000123   ANA SILVA   10,50\n000124   BIA         20,00\n')).rejects.toThrow(
+      'found a fixed-width file',
+    );
   });
 
   it('asks whether a year is a title', async () => {

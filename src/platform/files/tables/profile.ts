@@ -50,6 +50,7 @@ export type Profile = {
 
 type Flag =
   | 'code'
+  | 'quoted'
   | 'currency'
   | 'percent'
   | 'exponent'
@@ -121,7 +122,8 @@ const weigh = <Choice extends string>(
   evidence.first[only ?? 'ambiguous'] ??= example;
 };
 
-const addNumber = (profile: Profile, text: string, line: number): boolean => {
+/** Records how a number is written, without counting it. False if the text is not a number. */
+const addNotation = (profile: Profile, text: string, line: number): boolean => {
   const number = readNumber(text);
   if (!number) return false;
   const { flags } = profile;
@@ -137,6 +139,11 @@ const addNumber = (profile: Profile, text: string, line: number): boolean => {
     addDigits(profile.digits['.'], number['.']);
     addDigits(profile.digits[','], number[',']);
   }
+  return true;
+};
+
+const addNumber = (profile: Profile, text: string, line: number): boolean => {
+  if (!addNotation(profile, text, line)) return false;
   count(profile, 'number', text, line);
   return true;
 };
@@ -165,7 +172,11 @@ const addTyped = (profile: Profile, { kind, text, places }: TypedCell, line: num
     if (/e/i.test(text)) profile.flags.exponent = true;
     count(profile, 'number', text, line);
   } else if (kind === 'boolean') count(profile, 'boolean', text, line);
-  else if (!addDate(profile, text, line)) count(profile, 'text', text, line);
+  else if (!addDate(profile, text, line)) {
+    // A string never makes a column numeric, but in a numeric column it is read like a CSV cell.
+    if (addNotation(profile, text, line)) profile.flags.quoted = true;
+    count(profile, 'text', text, line);
+  }
 };
 
 /** Adds one value to a column's profile. */

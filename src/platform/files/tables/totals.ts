@@ -1,9 +1,11 @@
 // Tells total and subtotal rows from data by three kinds of evidence: a formula that adds the cells above, a label,
 // and arithmetic. Arithmetic alone drops only a row without a key.
 
+import { readDate } from '../../../shared/written/date.ts';
+import { isMissing } from '../../columns/read.ts';
 import { isValue } from './header.ts';
 import type { Layout } from './layout.ts';
-import { type Cell, isEmpty, type Row } from './rows.ts';
+import { type Cell, cellText, isEmpty, type Row } from './rows.ts';
 import { openSums, readingsOf, type SumsAt } from './sums.ts';
 
 /** One number of a total row, compared with the rows above it. */
@@ -13,39 +15,49 @@ export type TotalCheck = {
   readonly stated: string;
   readonly sum: string;
   readonly agrees: boolean;
-  /** The row was read as data, because nothing but its label suggests a total. */
+  /** The row was read as data, because too little suggests a total. */
   readonly isData?: true;
+  /** Rows may be missing or counted twice, so a load stops. */
+  readonly isUnexplained?: true;
 };
 
 const totalLabel =
-  /^(totais|(valor |saldo )?total( gera?l| (d[aeo]s?|of)( [\p{L}\d/]+){1,3})?|grand total|totals|soma|sum)\s*(:.*|\(.*\))?$/iu;
-const totalWord = '(?:sub-?)?(?:tota(?:is|ls?)|soma|sum)(?![a-z])';
+  /^(totais|(valor |saldo )?total( gera?l| (d[aeo]s?|of)( [\p{L}\d/]+){1,3})?|grand total|totals|totalizador|soma(t[oó]ri[oa])?|sum)\s*(:.*|\(.*\))?$/iu;
+const totalWord = '(?:sub-?)?(?:tota(?:is|ls?|lizador)|soma(?:t[oó]ri[oa])?|sum)(?![a-z])';
+const leadingWord = new RegExp(`^${totalWord}`, 'i');
 const possibleLabel = new RegExp(String.raw`^(?:[^\t,;|"\r\n]* )?${totalWord}`, 'i');
 const countOfRows = /^\d+ \p{L}+$/u;
 
 /** The start of every CSV line that may be a total, as a regular expression. The fast path leaves such lines to this file. */
 export const totalLineStart = ({ hasKeys }: Layout, separator: string): string =>
-  String.raw`[${separator}"]*(?:[^\t,;|"\r\n]* )?(?i:${totalWord})${hasKeys ? `|(?:"")?${separator}` : ''}`;
+  String.raw`(?:"?[\d/.-]{8,10}"?${separator})?[${separator}"]*(?:[^\t,;|"\r\n]* )?(?i:${totalWord})${hasKeys ? `|(?:"")?${separator}` : ''}`;
 
-/** `possible`: a name such as `Sul Total`, which may also be a company's. `keyless`: nothing but numbers. */
-type Label = 'subtotal' | 'total' | 'possible' | 'keyless';
+/**
+ * `possible`: a name such as `Sul Total`, which may also be a company's. `mixed`: `Total` beside other text or after a
+ * date, where it may also be a value. `keyless`: nothing but numbers.
+ */
+type Label = 'subtotal' | 'total' | 'possible' | 'mixed' | 'keyless';
 
 /** What a row's text says about it. `cells` are those of the table's columns. */
 export const labelOf = (cells: readonly Cell[], { hasKeys, rawWidth }: Layout): Label | undefined => {
   const at = cells.findIndex((cell) => !isEmpty(cell));
   const label = cells[at];
   if (typeof label === 'string' && possibleLabel.test(label)) {
-    const rest = cells.slice(at + 1).filter((cell) => !isEmpty(cell));
+    const rest = cells.slice(at + 1).filter((cell) => !isEmpty(cell) && !isMissing(cellText(cell)));
     const isCount = (cell: Cell): boolean => typeof cell === 'string' && countOfRows.test(cell);
     if (rest.every((cell) => isValue(cell) || isCount(cell))) {
       if (at === 0 && /^sub-?total\b/i.test(label)) return 'subtotal';
       if (totalLabel.test(label)) return 'total';
     }
-    return rest.every((cell) => readingsOf(cell) || isCount(cell)) ? 'possible' : undefined;
+    if (rest.every((cell) => readingsOf(cell) || isCount(cell))) return 'possible';
+    return totalLabel.test(label) ? 'mixed' : undefined;
   }
-  // In a sheet, a group's merged label may stand before the word.
   const next = cells[at + 1];
-  if (rawWidth === undefined && typeof next === 'string' && totalLabel.test(next)) return 'possible';
+  if (typeof next === 'string' && totalLabel.test(next)) {
+    // In a sheet, a group's merged label may stand before the word.
+    if (rawWidth === undefined) return 'possible';
+    if (at === 0 && /^[\d/.-]{8,10}$/.test(cellText(label)) && readDate(cellText(label))) return 'mixed';
+  }
   return hasKeys && at > 0 && cells.every((cell) => isEmpty(cell) || readingsOf(cell))
     ? 'keyless'
     : undefined;
@@ -56,6 +68,61 @@ const placesOf = (number: string): number =>
 
 const isClose = (stated: string, sum: number): boolean =>
   Math.abs(Number(stated) - sum) <= 0.5 * 10 ** -placesOf(stated) + 1e-15 * Math.abs(sum);
+
+/** Whether a total may be the sum of the unrounded amounts. Rounding errors grow with the square root of the rows. */
+const isRounded = ({ stated, sum }: TotalCheck, rows: number): boolean =>
+  Math.abs(Number(stated) - Number(sum)) <= Math.sqrt(rows) * 10 ** -placesOf(stated);
+
+/** A count of lines may include the header and the total itself. */
+const isLineCount = ({ stated }: TotalCheck, rows: number): boolean =>
+  rows > 0 && [rows + 1, rows + 2].map(String).includes(stated);
+
+const isProof = ({ agrees, stated }: TotalCheck): boolean => agrees && Number(stated) !== 0;
+
+/**
+ * Marks the checks of a total unless something shows that no row is missing: a formula, which proves the row a total
+ * of the sheet itself; another column that adds up, as beside an average; or a difference that rounding explains.
+ */
+const withUnexplained = (checks: readonly TotalCheck[], row: Row, rows: number): readonly TotalCheck[] =>
+  row.sumsAbove ||
+  checks.some((check) => Number(check.stated) !== 0 && (check.agrees || isRounded(check, rows)))
+    ? checks
+    : checks.map((check) =>
+        check.agrees || isLineCount(check, rows) ? check : { ...check, isUnexplained: true },
+      );
+
+const asQuestion = (check: TotalCheck): TotalCheck => ({ ...check, isData: true, isUnexplained: true });
+
+/** The numbers of a row, each compared with the nearest of the sums from one of `starts` to `now`. */
+const compare = (
+  { header }: Layout,
+  markOf: (column: number) => number | undefined,
+  { line, cells }: Row,
+  starts: readonly SumsAt[],
+  now: SumsAt,
+): TotalCheck[] => {
+  // A number before the label is a key, not a sum.
+  const labelAt = cells.findIndex((cell) => typeof cell === 'string' && possibleLabel.test(cell));
+  return header.flatMap((title, column) => {
+    const readings = readingsOf(cells[column]);
+    if (!readings || (column === 0 && labelAt === 1)) return [];
+    const proved = markOf(column);
+    const ways = [1, 0].flatMap((mark) => {
+      const stated = readings[mark] ?? readings[1 - mark] ?? '';
+      const sumSince = ({ values }: SumsAt): number =>
+        (now.values[2 * column + mark] ?? 0) - (values[2 * column + mark] ?? 0);
+      const isPossible = proved === undefined ? readings[mark] !== undefined : proved === mark;
+      return isPossible ? starts.map((from) => ({ stated, sum: sumSince(from) })) : [];
+    });
+    const distance = (way: (typeof ways)[number]): number => Math.abs(Number(way.stated) - way.sum);
+    const { stated, sum } = ways.reduce((best, way) => (distance(way) < distance(best) ? way : best));
+    const agrees = isClose(stated, sum);
+    // The number of rows is not a sum.
+    if (!agrees && starts.some(({ rows }) => stated === String(now.rows - rows))) return [];
+    const name = title || `column_${column + 1}`;
+    return [{ line, column: name, stated, sum: sum.toFixed(placesOf(stated)), agrees }];
+  });
+};
 
 /** A total may cover all rows, or those since one of so many earlier totals. */
 const maxGroups = 100;
@@ -69,38 +136,28 @@ export type Verdict = {
 
 /** Judges the rows of one table, in order. Every data row must be added to `sums`. */
 export const openTotals = (layout: Layout) => {
-  const { header } = layout;
-  const sums = openSums(header.length);
+  const sums = openSums(layout.header.length);
   const start = sums.now();
   const groups: SumsAt[] = [];
   let agreeing: readonly TotalCheck[] = [];
-  const disagreeing: TotalCheck[] = [];
+  const doubted: TotalCheck[] = [];
+  /** A first row with the label of a total. It may add up the rows below it. */
+  let opening: Row | undefined;
+  /** The number of rows, from the first, that a total has confirmed. */
+  let provedRows: number | undefined;
 
-  const compare = ({ line, cells }: Row, now: SumsAt): TotalCheck[] =>
-    header.flatMap((title, column) => {
-      const readings = readingsOf(cells[column]);
-      if (!readings || now.rows === 0) return [];
-      const starts = [start, ...groups.filter(({ rows }) => rows < now.rows)];
-      const proved = sums.markOf(column);
-      const ways = [1, 0].flatMap((mark) => {
-        const stated = readings[mark] ?? readings[1 - mark] ?? '';
-        const sumSince = ({ values }: SumsAt): number =>
-          (now.values[2 * column + mark] ?? 0) - (values[2 * column + mark] ?? 0);
-        const isPossible = proved === undefined ? readings[mark] !== undefined : proved === mark;
-        return isPossible ? starts.map((from) => ({ stated, sum: sumSince(from) })) : [];
-      });
-      const distance = (way: (typeof ways)[number]): number => Math.abs(Number(way.stated) - way.sum);
-      const { stated, sum } = ways.reduce((best, way) => (distance(way) < distance(best) ? way : best));
-      const agrees = isClose(stated, sum);
-      // The number of rows is not a sum.
-      if (!agrees && starts.some(({ rows }) => stated === String(now.rows - rows))) return [];
-      const name = title || `column_${column + 1}`;
-      return [{ line, column: name, stated, sum: sum.toFixed(placesOf(stated)), agrees }];
-    });
+  const report = (checks: readonly TotalCheck[]): void => {
+    for (const check of checks)
+      if (doubted.length < maxReported || (check.isUnexplained && !doubted.some((one) => one.isUnexplained)))
+        doubted.push(check);
+  };
 
-  const record = (checks: readonly TotalCheck[]): void => {
-    if (checks.some(({ agrees }) => agrees)) agreeing = checks.filter(({ agrees }) => agrees);
-    disagreeing.push(...checks.filter(({ agrees }) => !agrees).slice(0, maxReported - disagreeing.length));
+  const openingChecks = (): TotalCheck[] => {
+    const now = sums.now();
+    if (!opening || now.rows < 3) return [];
+    const own = openSums(layout.header.length);
+    own.addRow(opening.cells);
+    return compare(layout, sums.markOf, opening, [own.now()], now).filter(isProof).map(asQuestion);
   };
 
   return {
@@ -110,27 +167,46 @@ export const openTotals = (layout: Layout) => {
       const label = labelOf(row.cells, layout);
       if (!label && !row.sumsAbove) return undefined;
       const now = sums.now();
-      const checks = row.problem ? [] : compare(row, now);
-      const addsUp = checks.some(({ agrees, stated }) => agrees && Number(stated) !== 0);
+      if (now.rows === 0 && label === 'total' && !row.problem) opening ??= row;
+      const starts = [start, ...groups.filter(({ rows }) => rows < now.rows)];
+      const isComparable = !row.problem && (now.rows > 0 || label === 'total');
+      const checks = isComparable ? compare(layout, sums.markOf, row, starts, now) : [];
+      const addsUp = checks.some(isProof);
+      const allAddUp = addsUp && checks.every(({ agrees }) => agrees);
       // One row above proves little: two rows may well have the same amount.
-      const isProved = addsUp && now.rows > 1;
+      const isProved = now.rows > 1 && (label === 'possible' ? addsUp : allAddUp);
       const isTotal =
         label === 'subtotal' ||
         (row.sumsAbove && (label !== undefined || addsUp || isEmpty(row.cells[0]))) ||
-        (label === 'total' && addsUp) ||
-        (label === 'possible' && isProved) ||
-        (label === 'keyless' && isProved && checks.every(({ agrees }) => agrees));
-      if (!isTotal)
-        return label === 'keyless' ? undefined : { kind: label === 'total' ? 'closing' : 'doubtful', checks };
-      if (groups.push(now) > maxGroups) groups.shift();
-      return { kind: 'total', checks };
+        (label === 'total' ? addsUp : isProved);
+      if (isTotal && addsUp && compare(layout, sums.markOf, row, [start], now).some(isProof))
+        provedRows = now.rows;
+      if (isTotal && groups.push(now) > maxGroups) groups.shift();
+      if (isTotal || label === 'total')
+        return { kind: isTotal ? 'total' : 'closing', checks: withUnexplained(checks, row, now.rows) };
+      if (label === 'keyless') return undefined;
+      const isLikely = allAddUp && leadingWord.test(cellText(row.cells[0]));
+      return { kind: 'doubtful', checks: isLikely ? checks.map(asQuestion) : checks };
     },
     /** Reports the checks of a row that was left out as a total. */
-    confirm: record,
+    confirm: (checks: readonly TotalCheck[]): void => {
+      if (checks.some(({ agrees }) => agrees)) agreeing = checks.filter(({ agrees }) => agrees);
+      report(checks.filter(({ agrees }) => !agrees));
+    },
     /** Reports the checks of a row that was read as data in spite of its label. */
     doubt: (checks: readonly TotalCheck[]): void =>
-      record(checks.filter(({ agrees }) => !agrees).map((check) => ({ ...check, isData: true }))),
-    /** The last total that agrees, and the first few that do not. */
-    checks: (): TotalCheck[] => [...agreeing, ...disagreeing],
+      report(
+        checks.flatMap(({ isUnexplained, ...check }): TotalCheck[] => {
+          if (check.agrees) return isUnexplained ? [asQuestion(check)] : [];
+          return check.line === opening?.line ? [] : [{ ...check, isData: true }];
+        }),
+      ),
+    /** The last total that agrees, and the first few that are in doubt. */
+    checks: (): TotalCheck[] => {
+      // Beside a total of all rows that agrees, the others cover a part, such as the credits.
+      const isComplete = provedRows === sums.now().rows;
+      const others = isComplete ? doubted.map(({ isUnexplained: _, ...check }) => check) : doubted;
+      return [...agreeing, ...others, ...openingChecks()];
+    },
   };
 };

@@ -15,10 +15,15 @@ export const columnOf = (reference: string): number => {
 };
 
 const sumFormula = /^[+=]?(?:SUM\(|SUBTOTAL\((?:10)?9,|(?:_xlfn\.)?AGGREGATE\(9,\d,)([^()]+)\)$/i;
+const addedCells = /^[+=]?([A-Z]+\d+(?:\+[A-Z]+\d+)+)$/i;
+/** What Excel writes in the total row of a formatted table. */
+const tableTotal = /^SUBTOTAL\(109,[^[\]]*\[[^[\]]+\]\)$/i;
 
-/** Whether a cell's formula adds up cells above it in its own column, as AutoSum and the Subtotal command write it. */
+/** Whether a cell's formula adds up cells above it in its own column, with a function or with plus signs. */
 const sumsAbove = ({ formula = '', column }: StoredCell, line: number): boolean => {
-  const cells = sumFormula.exec(formula.replace(/[\s$]/g, ''))?.[1]?.split(/[,:]/);
+  const bare = formula.replace(/[\s$]/g, '').replace(/^ROUND\((.+),\d+\)$/i, '$1');
+  if (tableTotal.test(bare)) return true;
+  const cells = (sumFormula.exec(bare) ?? addedCells.exec(bare))?.[1]?.split(/[,:+]/);
   const isAbove = (cell: string): boolean =>
     /^[A-Z]+\d+$/i.test(cell) && columnOf(cell) === column && Number(cell.replace(/\D+/, '')) < line;
   return cells !== undefined && cells.length > 1 && cells.every(isAbove);
