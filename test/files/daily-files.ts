@@ -101,7 +101,8 @@ export const checkDailyFiles = async (t: Loading, numRuns: number, seed: number)
       .map(({ id, branch, interest, quota, date, time, paid }) => [
         id,
         branch,
-        interest,
+        // A file may write -0, which is zero.
+        interest || 0,
         quota,
         date.join('-') + (time || ' 00:00:00'),
         paid,
