@@ -2857,6 +2857,7 @@ export type PdfSignature = {
   name: string | null;
   signedAt: string | null;
   timeSource: 'timestamp' | 'claimed';
+  claimedAt?: string;
   field: string;
   certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;
 };

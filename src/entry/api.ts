@@ -30,7 +30,7 @@ import { addressOf } from '../platform/postgres/pool.ts';
 import { requireSetting } from '../platform/real-systems.ts';
 import { watchDocumentSigner } from '../platform/security/document-signer.ts';
 import { loadSigningKeys, publicJwks, signingKeysFile } from '../platform/security/signing-keys.ts';
-import { openPdfChecker } from '../platform/signed-pdf/check-pdf.ts';
+import { forRequests, openPdfChecker } from '../platform/signed-pdf/check-pdf.ts';
 import { quorumRoutes } from '../quorum/http.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
@@ -133,7 +133,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
       decisions,
       store,
       keys: parts.keys,
-      checkPdf: openPdfChecker(config, clock),
+      checkPdf: forRequests(openPdfChecker(config, clock)),
     };
     await signedDocumentRoutes(signing)(app);
     await signatureCheckRoutes({ ...signing, usesStoredPowers: usesStoredRecords(config, 'powers') })(app);

@@ -21,7 +21,13 @@ export { usesStoredRecords, withMandates } from './source/sources.ts';
 export { approveCeiling, listOpenCeilings } from './store/answer-ceilings.ts';
 export { type EarlierAnswer, readEarlierAnswers, storeAnswers } from './store/answers.ts';
 export { readCompanyAsKnown } from './store/as-known.ts';
-export { type DocumentFacts, downloadName, listDocuments, putContent } from './store/documents.ts';
+export {
+  type DocumentFacts,
+  downloadName,
+  listDocuments,
+  putContent,
+  readContent,
+} from './store/documents.ts';
 export { isOrBranchOfSql, withRepresented } from './store/history.ts';
 export { readRecords } from './store/records.ts';
 export { readStandingActs } from './store/standing-acts.ts';

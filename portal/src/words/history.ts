@@ -74,6 +74,8 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
       return { at, text: `${who} anexou o contrato` };
     case 'document_received':
       return { at, text: `${who} enviou um PDF assinado` };
+    case 'certificate_revoked':
+      return { at, text: 'Uma assinatura deixou de contar: o certificado foi revogado' };
     case 'document_confirmed':
       return { at, text: `${who} confirmou que o PDF é o contrato da ordem` };
     case 'reminded':

@@ -87,7 +87,7 @@ const doubts: Record<NonNullable<SignatureCheck['authorityReason']>, string> = {
   partner_source: 'Os poderes vêm de outro sistema, que não guarda histórico. Envie o PDF a uma ordem.',
   unconfirmed_mandate: 'Uma restauração pode ter desfeito uma alteração deste cadastro.',
   claimed_time:
-    'Os poderes mudaram entre a hora declarada e hoje, e não há carimbo do tempo que prove a data.',
+    'Os poderes mudaram depois da hora declarada, e nenhum carimbo do tempo daquela hora prova a data.',
   needs_review: 'Uma cláusula, ressalva ou aprovação precisa de revisão. Envie o PDF a uma ordem.',
   period_limit: 'Quem assinou tem alçada por período, que só uma ordem reserva.',
   platform_or_product: 'O resultado depende da plataforma ou do produto. Envie o PDF a uma ordem.',
@@ -103,10 +103,12 @@ export const authorityWords = (check: SignatureCheck): { tone: Tone; title: stri
     sets.length > 0 && `Falta a assinatura de ${sets.join(', ou de ')}.`,
     status !== 'valid' && `O documento não pôde ser validado: ${reasons[check.code]}.`,
     beforeRecord &&
-      'O cadastro é posterior à assinatura: o que não tem data de início foi tomado como já vigente.',
+      'A empresa foi cadastrada depois da assinatura. Supôs-se que os representantes e as regras sem data de início já valiam: confira nos documentos da empresa.',
   ].filter((text) => typeof text === 'string');
   if (authority === 'insufficient')
     return { tone: 'bad', title: 'As assinaturas não bastam para este ato', details };
+  if (authority === 'sufficient' && status === 'valid' && beforeRecord)
+    return { tone: 'warn', title: 'Quem assinou podia obrigar a empresa, se já exercia o cargo', details };
   return authority === 'sufficient' && status === 'valid'
     ? { tone: 'good', title: 'Quem assinou podia obrigar a empresa', details }
     : { tone: 'warn', title: 'Não é possível afirmar que as assinaturas bastam', details };

@@ -14,10 +14,10 @@ import { readTextFile } from '../../platform/files/text-file.ts';
 import { readIdentity } from '../../platform/identity/identity-file.ts';
 import { requireSetting } from '../../platform/real-systems.ts';
 import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
-import { readTrustStore } from '../../platform/signed-pdf/pki/trust-store.ts';
 import { type FolderSetting, readLayout } from '../installation/config-layout.ts';
 import { checkDocumentCertificate } from './document-certificate.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
+import { checkTrustStore } from './signature-checks.ts';
 
 type FileCheck = (path: string, config: Config, env: NodeJS.ProcessEnv) => Promise<Finding>;
 
@@ -58,13 +58,6 @@ const checkHolidays: FileCheck = async (path) => {
     : fail(`the header lacks ${missing.join(', ')}`, 'Expected uf,dia,nome,desde,ate.');
 };
 
-const checkSignatureTrust: FileCheck = async (path) => {
-  const { certificates } = await readTrustStore(path);
-  return certificates.length > 0
-    ? ok(`${certificates.length} certificates`)
-    : fail('no certificate', 'Add the roots.');
-};
-
 const checkLogo: FileCheck = async (path) =>
   /^(89504e47|ffd8ff)/.test((await readFile(path)).toString('hex', 0, 4))
     ? ok('valid')
@@ -91,7 +84,7 @@ const fileChecks: Record<FolderSetting, FileCheck> = {
   LASTRO_STATE_HOLIDAYS: checkHolidays,
   BANK_LOGO: checkLogo,
   DOCUMENT_CERTIFICATE: (_, config) => checkDocumentCertificate(config),
-  SIGNATURE_TRUST: checkSignatureTrust,
+  SIGNATURE_TRUST: (path, config) => checkTrustStore(config, path),
   CERTIFICATE_KEYS: loads((path) => loadSigningKeys({ path })),
   NODE_EXTRA_CA_CERTS: checkAuthorities,
 };

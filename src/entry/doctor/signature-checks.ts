@@ -3,21 +3,31 @@ import { connectionsOf } from '../../platform/connections/connections.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
-const docs = 'See docs/signature-check.md.';
+const docs = 'See docs/signatures.md.';
 
-const checkTrustStore = async (config: Config, path: string, now: Date): Promise<Finding> => {
+/** None if the connections file is invalid, which its own check reports. */
+const connectionsFor = (config: Config): Partial<ReturnType<typeof connectionsOf>['signatures']> => {
+  try {
+    return connectionsOf(config).signatures;
+  } catch {
+    return {};
+  }
+};
+
+/** Reads SIGNATURE_TRUST, without opening a connection. @throws ExpectedError if it has no certificate */
+export const checkTrustStore = async (config: Config, path: string, now = new Date()): Promise<Finding> => {
   const [{ readTrustStore }, { summaryOf }] = await Promise.all([
     import('../../platform/signed-pdf/pki/trust-store.ts'),
     import('../../platform/signed-pdf/pki/trust-summary.ts'),
   ]);
   const store = await readTrustStore(path);
-  const { roots, authorities, unchained, withoutCrl } = summaryOf(store, now);
+  const { roots, authorities, unchained, withoutCrl, hasClearedChain } = summaryOf(store, now);
   if (roots === 0)
     return fail(
-      'no current self-signed certificate, so no new signature is valid',
+      'no current self-signed CA certificate, so no new signature is valid',
       `Add the roots to SIGNATURE_TRUST. ${docs}`,
     );
-  const fetches = connectionsOf(config).signatures.revocation !== undefined;
+  const fetches = connectionsFor(config).revocation !== undefined;
   const lacksCrls = withoutCrl > 0 && !fetches;
   const [skipped] = store.skipped;
   const problems = [
@@ -30,32 +40,32 @@ const checkTrustStore = async (config: Config, path: string, now: Date): Promise
     ...problems,
   ].join('; ');
   if (problems.length === 0) return ok(found);
-  const nothingPasses =
-    lacksCrls && withoutCrl >= roots + authorities && config.SIGNATURE_REVOCATION === 'required';
+  const nothingPasses = lacksCrls && !hasClearedChain && config.SIGNATURE_REVOCATION === 'required';
   return (nothingPasses ? fail : warn)(
     found,
     `${lacksCrls ? 'Add current CRLs to SIGNATURE_TRUST, or let Lastro fetch them.' : 'Signatures under these entries are indeterminate.'} ${docs}`,
   );
 };
 
-/** Asks for one timestamp, which a commercial authority may charge for. */
+/** Stamps as for a PDF. That takes one timestamp, which a commercial authority may charge for. */
 const checkTimestamps = async (config: Config): Promise<Finding> => {
-  const connection = connectionsOf(config).signatures.timestamps;
-  if (!connection) return ok('not configured');
-  const { requestTimestamp } = await import('../../platform/signed-pdf/long-term.ts');
-  return requestTimestamp(connection, Buffer.from('lastro doctor')).then(
-    () => ok(`${connection.url} issues timestamps`),
-    (error: unknown) => fail(messageOf(error), `No PDF is issued until the authority works. ${docs}`),
+  const [{ readIdentity }, { openDocumentTimestamps }] = await Promise.all([
+    import('../../platform/security/document-signing.ts'),
+    import('../../platform/security/document-timestamps.ts'),
+  ]);
+  const { DOCUMENT_CERTIFICATE: given, DOCUMENT_CERTIFICATE_PASSWORD: password = '' } = config;
+  // A generated certificate is self-signed, so it needs no validation data.
+  const identity = given === undefined ? undefined : await readIdentity(given, password);
+  const stamp = await openDocumentTimestamps(config, identity);
+  if (!stamp) return ok('not configured');
+  const found = `${connectionsFor(config).timestamps?.url} issues timestamps`;
+  return stamp(Buffer.from('lastro doctor')).then(
+    ({ missing }) =>
+      missing.length === 0
+        ? ok(found)
+        : warn(`${found}, but PDFs lack ${missing.join(' and ')}`, `Add that to SIGNATURE_TRUST. ${docs}`),
+    (error: unknown) => fail(messageOf(error), 'See docs/quorum-certificate.md#timestamps.'),
   );
-};
-
-const hasTimestamps = (config: Config): boolean => {
-  try {
-    return connectionsOf(config).signatures.timestamps !== undefined;
-  } catch {
-    // The check of the connections reports an invalid file.
-    return false;
-  }
 };
 
 /** Checks of the trust store and the timestamp authority, if they are configured. */
@@ -63,6 +73,6 @@ export const signatureChecks = (config: Config, now = new Date()): Checks => {
   const { SIGNATURE_TRUST: path } = config;
   return {
     ...(path !== undefined && { 'signature trust': () => checkTrustStore(config, path, now) }),
-    ...(hasTimestamps(config) && { timestamps: () => checkTimestamps(config) }),
+    ...(connectionsFor(config).timestamps && { timestamps: () => checkTimestamps(config) }),
   };
 };

@@ -60,17 +60,20 @@ const textOf = (check: PdfCheck, authority: Authority | undefined): string =>
     `${check.status}: ${check.reason}`,
     ...check.signatures.flatMap((one, index) => [
       `${index + 1}. ${one.name ?? 'unknown signer'} (${holderText(one)})`,
-      `   ${one.status}, signed at ${one.signedAt ?? 'an unknown time'} (${one.timeSource})`,
+      `   ${one.status}, signed at ${one.signedAt ?? 'an unknown time'} (${one.timeSource})${one.claimedAt ? `, but dated ${one.claimedAt} by the signer` : ''}`,
       ...(one.status === 'valid' ? [] : [`   ${one.reason}`]),
       ...(authority ? [`   ${authority.signers[index]?.text}`] : []),
     ]),
     ...check.caveats.map((caveat) => `caveat: ${caveat}`),
-    ...(authority?.beforeRecord
+    ...(authority?.beforeRecord && authority.authority !== 'sufficient'
       ? [
           'caveat: The mandate was stored after a signature. Its undated entries are assumed to have held then.',
         ]
       : []),
     ...(authority ? [`authority ${authority.authority}: ${authority.authorityText}`] : []),
+    ...(authority?.authority === 'sufficient' && check.status !== 'valid'
+      ? [`Do not rely on the document: it is ${check.status}.`]
+      : []),
   ]
     .map(printable)
     .join('\n');

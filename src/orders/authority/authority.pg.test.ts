@@ -66,6 +66,7 @@ describe('a company that was entered after the signatures', () => {
   it('lets one director sign up to the ceiling, and names who is missing above it', async () => {
     expect(await ask(aurora, 50_000, [by(helena)])).toMatchObject({
       authority: 'sufficient',
+      authorityText: expect.stringContaining('on an assumption'),
       beforeRecord: true,
     });
     const above = await ask(aurora, 50_000.01, [by(helena)]);
@@ -111,6 +112,15 @@ describe('the time of a signature', () => {
       authorityReason: 'claimed_time',
       signers: [{ standing: 'unconfirmed' }],
     });
+  });
+
+  it('is not moved into the term by a timestamp that was added later', async () => {
+    const late = [by(ana, { ...stamped, claimedAt: '2025-05-01T13:00:00Z' })];
+    expect((await ask(await companyWith({ from: '2025-06-01' }), 100, late)).authorityReason).toBe(
+      'claimed_time',
+    );
+    expect((await ask(await companyWith({}), 100, late)).authority).toBe('sufficient');
+    expect((await ask(await companyWith({ until: '2025-06-01' }), 100, late)).authority).toBe('insufficient');
   });
 
   it('is not taken from the future', async () => {

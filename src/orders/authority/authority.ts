@@ -26,7 +26,10 @@ export type AuthorityDeps = {
 };
 
 /** A signature as the PDF check reports it. */
-export type Signer = Pick<CheckedSignature, 'status' | 'cpf' | 'holder' | 'signedAt' | 'timeSource'>;
+export type Signer = Pick<
+  CheckedSignature,
+  'status' | 'cpf' | 'holder' | 'signedAt' | 'timeSource' | 'claimedAt'
+>;
 
 /** `client` is the key under which the engine schedules the work. */
 export type AuthorityQuestion = AskedAct & { signers: readonly Signer[]; receivedAt: Date; client: string };
@@ -103,42 +106,49 @@ const judge = async (
   return { authority: 'insufficient', standings, completions };
 };
 
-/** A claimed time is replaced by the time of receipt if `atReceipt`, and is never later than that. */
-const instantOf = ({ signedAt, timeSource }: Signer, receivedAt: Date, atReceipt: boolean): Date =>
-  signedAt === null || (atReceipt && timeSource !== 'timestamp')
-    ? receivedAt
-    : new Date(Math.min(Date.parse(signedAt), receivedAt.getTime()));
+/** `stated` is `signedAt`. `proven` is the timestamp, or else the receipt. `earliest` prefers an earlier claim to a timestamp. */
+type Dating = 'stated' | 'proven' | 'earliest';
+
+/** When a signature is taken to have been made; never after its receipt. */
+const instantOf = ({ signedAt, claimedAt, timeSource }: Signer, receivedAt: Date, dating: Dating): Date => {
+  if (signedAt === null || (dating === 'proven' && timeSource !== 'timestamp')) return receivedAt;
+  const at = dating === 'earliest' ? (claimedAt ?? signedAt) : signedAt;
+  return new Date(Math.min(Date.parse(at), receivedAt.getTime()));
+};
 
 /** Judges the signatures under every reading of what is unknown. The result stands only if all agree. */
 const judgeAll = async (judging: Judging): Promise<Outcome & { doubt: Doubt | null }> => {
   const { signers, receivedAt } = judging.question;
-  const timed = (atReceipt: boolean, statuses: readonly Signer['status'][] = ['valid']): Timed[] =>
+  const timed = (dating: Dating, statuses: readonly Signer['status'][] = ['valid']): Timed[] =>
     signers.flatMap((signer, index) =>
       statuses.includes(signer.status) && exclusionOf({ ...signer, status: 'valid' }) === null
         ? [
             {
               index,
               person: judging.idOf(signer.cpf as string),
-              at: instantOf(signer, receivedAt, atReceipt),
+              at: instantOf(signer, receivedAt, dating),
             },
           ]
         : [],
     );
   const settings = settingsOf([...judging.known.values()]);
   const usual = settings[0] as Setting;
-  const outcome = await judge(judging, timed(false), usual);
+  const outcome = await judge(judging, timed('stated'), usual);
   const doubted = (doubt: Doubt) => ({ ...outcome, authority: 'undetermined' as const, doubt });
   if (outcome.authority === 'undetermined') {
-    const unlimited = await judge(judging, timed(false), usual, (powers) => powers);
+    const unlimited = await judge(judging, timed('stated'), usual, (powers) => powers);
     return doubted(unlimited.authority === 'sufficient' ? 'period_limit' : 'needs_review');
   }
   if (settings.length > maxSettings) return doubted('platform_or_product');
   const alternatives = settings.flatMap((setting): [Doubt, Timed[], Setting][] => [
-    ['platform_or_product', timed(false), setting],
-    ['claimed_time', timed(true), setting],
+    ['platform_or_product', timed('stated'), setting],
+    ['claimed_time', timed('proven'), setting],
   ]);
   if (outcome.authority === 'insufficient')
-    alternatives.push(['indeterminate_signature', timed(false, ['valid', 'indeterminate']), usual]);
+    alternatives.push(['indeterminate_signature', timed('stated', ['valid', 'indeterminate']), usual]);
+  // A timestamp shows that a signature is no later; it may still be from before the signer had the power.
+  if (outcome.authority === 'sufficient' && signers.some(({ claimedAt }) => claimedAt))
+    for (const setting of settings) alternatives.push(['claimed_time', timed('earliest'), setting]);
   // The first one is `outcome` itself.
   for (const [doubt, signatures, setting] of alternatives.slice(1)) {
     const other = await judge(judging, signatures, setting);
@@ -155,8 +165,11 @@ const textOf = (
   authority: Authority['authority'],
   doubt: Doubt | null,
   missing: Authority['missing'],
+  beforeRecord: boolean,
 ): string => {
   if (doubt) return doubtWords[doubt];
+  if (authority === 'sufficient' && beforeRecord)
+    return 'The signers could bind the company to this act, on an assumption: the company was stored after a signature, and representatives and rules without a start date are taken to have been in force already. Check that in its documents.';
   if (authority === 'sufficient') return 'The signers could bind the company to this act.';
   const sets = missing.map((people) => people.map(({ name }) => name ?? 'a representative').join(' and '));
   return sets.length > 0
@@ -174,6 +187,7 @@ export const checkAuthority = async (
 ): Promise<Authority> => {
   const { signers, receivedAt, client } = question;
   const known = new Map<number, KnownPowers>();
+  const isBeforeRecord = (): boolean => [...known.values()].some((one) => one.isBeforeRecord);
   const result = (
     { authority, standings }: Pick<Outcome, 'authority' | 'standings'>,
     doubt: Doubt | null,
@@ -181,18 +195,20 @@ export const checkAuthority = async (
   ): Authority => ({
     authority,
     authorityReason: doubt,
-    authorityText: textOf(authority, doubt, missing),
+    authorityText: textOf(authority, doubt, missing, isBeforeRecord()),
     signers: signers.map((signer, index) => {
       const standing = exclusionOf(signer) ?? standings.get(index) ?? 'unconfirmed';
       return { standing, text: standingWords[standing] };
     }),
     missing,
-    beforeRecord: [...known.values()].some(({ isBeforeRecord }) => isBeforeRecord),
+    beforeRecord: isBeforeRecord(),
   });
   const unknown = (doubt: Doubt): Authority =>
     result({ authority: 'undetermined', standings: new Map() }, doubt);
   if (!deps.usesStoredPowers) return unknown('partner_source');
-  const instants = signers.flatMap((one) => (one.cpf === null ? [] : [instantOf(one, receivedAt, false)]));
+  const instants = signers.flatMap((one) =>
+    one.cpf === null ? [] : [instantOf(one, receivedAt, 'stated'), instantOf(one, receivedAt, 'earliest')],
+  );
   for (const time of new Set([receivedAt, ...instants].map(Number))) {
     const powers = await readPowersAsKnown(deps.db, { ...question, at: new Date(time) });
     if (!powers) return unknown('unknown_company');

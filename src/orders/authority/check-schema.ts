@@ -26,6 +26,10 @@ export const pdfCheckSchema = z.object({
         name: z.string().nullable(),
         signedAt: z.string().nullable().describe('RFC 3339, UTC.'),
         timeSource: z.enum(['timestamp', 'claimed']),
+        claimedAt: z
+          .string()
+          .optional()
+          .describe('The time that the signer claims, if the timestamp is over five minutes later.'),
         field: z.string(),
         certificate: z
           .object({ sha256: z.string(), issuer: z.string().nullable(), expiresAt: z.string() })

@@ -58,7 +58,7 @@ export const signatureCheckRoutes =
             querystring: query,
             ...uploadBody,
             response: { 200: responseSchema },
-            problems: ['not-found', 'too-much-work'],
+            problems: ['not-found', 'too-much-work', 'unavailable'],
             operationId: 'checkSignatures',
             summary: 'Check who signed a PDF, and whether they could bind a company',
             description:

@@ -10,7 +10,7 @@ export const doubtWords = {
   unconfirmed_mandate:
     'A restore may have undone a change to this mandate; see `lastro mandates unconfirmed`.',
   claimed_time:
-    'The result differs between the signing time that the file claims and now, and a claimed time proves nothing.',
+    'The result differs between the signing time that the file claims and its timestamp, or now if it has none. A claimed time proves nothing.',
   needs_review: 'A clause, a reservation or an approval needs a review. Send the PDF to an order.',
   period_limit: 'A signer has a limit per period, which only an order can reserve.',
   platform_or_product: 'The result depends on the platform or the product. Send the PDF to an order.',

@@ -35,7 +35,8 @@ export const predatesNaming = ({ signatures }: PdfVerdict, timeline: OrderView['
   if (!naming) return false;
   const since = Date.parse(naming.at) - clockSkewMs;
   return signatures.some(
-    ({ cpf, signedAt }) => cpf !== null && (signedAt === null || Date.parse(signedAt) < since),
+    ({ cpf, signedAt, claimedAt }) =>
+      cpf !== null && (signedAt === null || Date.parse(claimedAt ?? signedAt) < since),
   );
 };
 

@@ -17,7 +17,7 @@ import {
 } from './signed-document.ts';
 
 const operation = operationsOf('orders');
-const problems = ['conflict', 'order-archived', 'too-much-work'] as const;
+const problems = ['conflict', 'order-archived', 'too-much-work', 'unavailable'] as const;
 
 /** An order's files show CPFs and the contract's text, so only staff of its area reach them. */
 const open = async (deps: SignedDocumentDeps, request: FastifyRequest, orderKey: string) => {

@@ -2,12 +2,13 @@ import { hash } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
-import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
-import { testAuthority } from '../../../test/services/signing-authority.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
+import { contractPdf, nextObject, signPdf, timestampPdf } from '../../../test/services/signed-pdfs.ts';
+import { crlOf, inDays, pem, testAuthority } from '../../../test/services/signing-authority.ts';
 import { register } from '../../entry/signatures/cli.ts';
 import { removeExpiredMandates } from '../../mandates/jobs.ts';
 import { eraseOrders, ordersOfPerson } from '../erasure.ts';
@@ -66,6 +67,13 @@ describe("an order's contract", () => {
       body: { reason: 'other_contract' },
     });
     expect((await send(orderKey, contract, 'contract')).body.contract).toEqual(named);
+  });
+
+  it.skipIf(!hasPoppler)("is shown by its hash in the order's PDF", async () => {
+    const headers = { authorization: `Bearer ${await desk.own()}` };
+    const response = await fetch(`${desk.url}/v1/orders/${await newOrder()}/document`, { headers });
+    const [page = ''] = pagesOf(Buffer.from(await response.arrayBuffer()));
+    expect(page.replaceAll(/\s/g, '')).toContain(`SHA-256${named.sha256},${named.length}bytes`);
   });
 
   it('can be named by its file until signing begins', async () => {
@@ -196,6 +204,36 @@ describe('a signed PDF', () => {
   });
 });
 
+describe('a timestamp that was added later', () => {
+  const stampedLater = (days: number): Buffer => {
+    const at = inDays(days);
+    return timestampPdf(signPdf(signPdf(contract, ana, { at }), bia, { at }), authority.tsa, inDays(0));
+  };
+
+  it('does not make signatures from before the order count', async () => {
+    const { body } = await send(await newOrder(), stampedLater(-3));
+    expect(body.signedDocument.standings).toEqual(['before_order', 'before_order']);
+  });
+
+  it('leaves signatures from after its creation counting, unless the contract was named after them', async () => {
+    const [orderKey, unnamed] = [await newOrder(), await newOrder({})];
+    await desk.db.query(
+      `UPDATE envelopes SET data_criacao = now() - interval '1 day' WHERE envelope_id = ANY($1)`,
+      [[orderKey, unnamed]],
+    );
+    await send(unnamed, contract, 'contract');
+    expect((await send(orderKey, stampedLater(-0.1))).body.signingState).toBe('signed');
+    expect((await send(unnamed, stampedLater(-0.1))).body.signedDocument.match).toBe('unconfirmed');
+  });
+});
+
+it('stores the verdict on a PDF with NUL and half a surrogate pair in a field name', async () => {
+  const value = nextObject(contract);
+  const field = `<< /Subtype /Widget /FT /Sig /T <FEFF00410000D800> /Rect [0 0 0 0] /V ${value} 0 R >>`;
+  const { body } = await send(await newOrder(), signPdf(contract, ana, { objects: { [value + 2]: field } }));
+  expect(body.signedDocument.standings).toEqual(['counts']);
+});
+
 describe('a check without an order', () => {
   const act = { company: cnpjNumber(0), power: 'sign_credit_contract', amount: '100.00' };
 
@@ -224,5 +262,44 @@ describe('a check without an order', () => {
     ]);
     expect(await run(signPdf(contract, ana), flags)).toEqual([1, expect.stringContaining('Missing: ')]);
     expect(await run(contract, ['--json'])).toEqual([1, expect.stringContaining('"signatures":[]')]);
+  });
+});
+
+describe('a change of the trust store', () => {
+  let minutes = 0;
+  /** Replaces the store, and lets the minute pass for which the API keeps it. */
+  const replaceTrust = async (text: string): Promise<void> => {
+    await writeFile(trust, text);
+    const [now, shift] = [Performance.prototype.now.bind(performance), ++minutes * 61_000];
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + shift);
+    onTestFinished(() => clock.mockRestore());
+  };
+
+  it("takes a revoked certificate's signature from an open order, until the person signs again", async () => {
+    const [orderKey, alone, waiting] = [await newOrder(), await newOrder(), await newOrder({})];
+    const stolen = authority.person('ANA REIS', anaCpf);
+    const first = signPdf(contract, stolen);
+    const both = signPdf(first, bia);
+    for (const key of [orderKey, alone]) await send(key, first);
+    await send(waiting, both);
+    const crl = crlOf(authority.ca, { revoked: [{ identity: stolen, at: inDays(-2) }] });
+    await replaceTrust(authority.trustPem + pem('X509 CRL', crl));
+    expect((await send(orderKey, signPdf(contract, bia))).body.signingState).toBe('awaiting_signatures');
+    expect((await listed(orderKey)).map(({ check }) => check.code)).toEqual(['revoked', 'valid']);
+    expect((await send(alone, first)).body.signing?.signatures).toEqual([]);
+    expect((await confirm(waiting, both, await reviewer())).body).toMatchObject({
+      signingState: 'awaiting_signatures',
+      signedDocument: { standings: ['not_valid', 'counts'] },
+    });
+    expect((await send(orderKey, signPdf(contract, ana))).body.signingState).toBe('signed');
+  });
+
+  it('gives 503 while it cannot be read', async () => {
+    const orderKey = await newOrder();
+    await replaceTrust('');
+    expect(await send(orderKey, signPdf(contract, ana))).toMatchObject({
+      status: 503,
+      body: { reason: 'trust_store_unreadable' },
+    });
   });
 });

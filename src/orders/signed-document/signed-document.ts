@@ -15,8 +15,9 @@ import { recordSignatures } from '../signing/signatures.ts';
 import { assertAwaiting, readSigning, type SigningRow } from '../signing/state.ts';
 import type { OrderView } from '../view/view.ts';
 import { checkPdfUpload, predatesNaming } from './contract.ts';
+import { dropRevoked, recheckStored } from './revoked.ts';
 import type { SignedDocument } from './schema.ts';
-import { belongsToOrder, omissionOf, signingTimeOf, standingsOf } from './standings.ts';
+import { belongsToOrder, omissionOf, provenTimeOf, signingTimeOf, standingsOf } from './standings.ts';
 import { readContractHash, readVerdict, readVerdicts, writeConfirmation, writeVerdict } from './store.ts';
 
 export type SignedDocumentDeps = CertifyingDeps & PaperDeps & { checkPdf: PdfChecker };
@@ -45,7 +46,7 @@ const reportStored = async (
       document: signer.cpf as string,
       signedAt: signingTimeOf(signer, receivedAt),
       paper: sha256,
-      ...(signer.timeSource !== 'timestamp' && { receivedAt }),
+      receivedAt: provenTimeOf(signer, receivedAt),
     }));
   return signatures.length > 0 && recordSignatures(deps, tx, order, { signatures }, actor);
 };
@@ -69,12 +70,9 @@ export const receiveSignedDocument = async (
   const { bytes, ...file } = checkPdfUpload(upload.name, upload.body);
   const { sha256 } = file;
   const actor = actorOf(reader);
-  await readSignable(deps.db, orderKey);
+  const [opened, caller] = [await readSignable(deps.db, orderKey), callerKey(reader.principal)];
   const receivedAt = deps.clock();
-  const { original, ...check } = await deps.checkPdf(bytes, {
-    caller: callerKey(reader.principal),
-    original: contract,
-  });
+  const { original, ...check } = await deps.checkPdf(bytes, { caller, original: contract });
   if (original === 'differs') {
     const entry = { by: actor.author, resource: orderKey, areaId, requestId: actor.requestId };
     await recordAudit(deps.db, {
@@ -95,6 +93,7 @@ export const receiveSignedDocument = async (
     );
   }
   const matches = original === 'matches' && !predatesNaming(check, timeline);
+  const rechecks = await recheckStored(deps, opened, caller);
   await putContent(deps, sha256, bytes);
   const needsCheck = await transaction(deps.db, async (tx) => {
     const order = await readSignable(tx, orderKey, { lock: true });
@@ -102,19 +101,14 @@ export const receiveSignedDocument = async (
       throw new Problem('conflict', "The order's contract was attached meanwhile. Send the file again.");
     const at = deps.clock();
     await insertPaper(tx, orderKey, { ...file, isScan: false, author: actor.author, at });
+    const hasDropped = await dropRevoked(tx, order, rechecks, { ...actor, at });
     const before = await readVerdict(tx, orderKey, sha256);
     if (!before || validCount(check) > validCount(before.check)) {
       await writeVerdict(tx, orderKey, { sha256, receivedAt, check, matches });
-      const detail = { sha256, status: check.status };
-      await recordEvent(tx, order, {
-        type: 'document_received',
-        action: 'order.document',
-        at,
-        detail,
-        ...actor,
-      });
+      const event = { type: 'document_received', action: 'order.document', at };
+      await recordEvent(tx, order, { ...event, detail: { sha256, status: check.status }, ...actor });
     }
-    return reportStored(deps, tx, order, { sha256, ...actor });
+    return (await reportStored(deps, tx, order, { sha256, ...actor })) || hasDropped;
   });
   if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
   return sha256;
@@ -135,13 +129,19 @@ export const confirmSignedDocument = async (
   const actor = actorOf(reader);
   if (createdBy.id === actor.author)
     throw new Problem('second-person-required', 'The creator of an order cannot confirm its document.');
+  const rechecks = await recheckStored(
+    deps,
+    await readSignable(deps.db, orderKey),
+    callerKey(reader.principal),
+  );
   const needsCheck = await transaction(deps.db, async (tx) => {
     const order = await readSignable(tx, orderKey, { lock: true });
     const at = deps.clock();
     const event = { type: 'document_confirmed', action: 'order.document_confirm', at, detail: { sha256 } };
     if (await writeConfirmation(tx, orderKey, { sha256, by: actor.author, at }))
       await recordEvent(tx, order, { ...event, ...actor });
-    return reportStored(deps, tx, order, { sha256, ...actor });
+    const hasDropped = await dropRevoked(tx, order, rechecks, { ...actor, at });
+    return (await reportStored(deps, tx, order, { sha256, ...actor })) || hasDropped;
   });
   if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
 };

@@ -7,9 +7,15 @@ import type { StoredVerdict } from './store.ts';
 /** The period in which an order can be signed. */
 export type SigningPeriod = { createdAt: Date; deadline: Date | null };
 
-/** A signature without any time is dated at its receipt. */
-export const signingTimeOf = ({ signedAt }: Signer, receivedAt: Date): string =>
-  new Date(signedAt ?? receivedAt).toISOString();
+/** The earliest time that a signature states: a later timestamp does not make it new. Without any, its receipt. */
+export const signingTimeOf = ({ signedAt, claimedAt }: Signer, receivedAt: Date): string =>
+  new Date(claimedAt ?? signedAt ?? receivedAt).toISOString();
+
+/** If the signing time is only claimed: the time by which the signature is proven to have existed. */
+export const provenTimeOf = (signer: Signer, receivedAt: Date): Date | undefined => {
+  if (signer.timeSource !== 'timestamp') return receivedAt;
+  return signer.claimedAt === undefined ? undefined : new Date(signer.signedAt ?? receivedAt);
+};
 
 /** Why a signature of a PDF is not reported to the order, or null if it is. */
 export const omissionOf = (
@@ -22,8 +28,8 @@ export const omissionOf = (
   const at = Date.parse(signingTimeOf(signer, receivedAt));
   if (at < createdAt.getTime() - clockSkewMs) return 'before_order';
   if (at > receivedAt.getTime() + clockSkewMs) return 'in_future';
-  const isLate = signer.timeSource !== 'timestamp' && deadline !== null && receivedAt >= deadline;
-  return isLate ? 'after_deadline' : null;
+  const proven = provenTimeOf(signer, receivedAt);
+  return proven && deadline && proven >= deadline ? 'after_deadline' : null;
 };
 
 /** Whether the file is known to be the order's contract. */

@@ -26,7 +26,7 @@ export type ReportedSignature = {
   rejection: RejectionReason | null;
   at: Date;
   facts: Sources<OrderFacts>;
-  /** If `signedAt` is only claimed: when the signature was received, and the facts then. */
+  /** If `signedAt` is only claimed: when the signature was received or timestamped, and the facts then. */
   receipt?: { at: Date; facts: OrderFacts };
 };
 
@@ -60,7 +60,8 @@ export const readSignatures = async (
   for (const { receivedAt, ...row } of rows) {
     const facts = await factsOf(row.document, row.at);
     const name = row.name ?? nameIn(facts.earlier, row.document);
-    const receipt = receivedAt && { at: receivedAt, facts: (await factsOf(row.document, receivedAt)).later };
+    const provenAt = receivedAt && new Date(Math.max(+receivedAt, +row.at));
+    const receipt = provenAt && { at: provenAt, facts: (await factsOf(row.document, provenAt)).later };
     signatures.push({ ...row, name, facts, ...(receipt && { receipt }) });
   }
   return signatures;

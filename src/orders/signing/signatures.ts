@@ -45,7 +45,9 @@ export const signatureReportSchema = z.strictObject({
 
 /** `receivedAt` marks a `signedAt` that is only the signer's claim: the signature is judged at both instants. */
 type Report = {
-  signatures: (z.output<typeof signatureReportSchema>['signatures'][number] & { receivedAt?: Date })[];
+  signatures: (z.output<typeof signatureReportSchema>['signatures'][number] & {
+    receivedAt?: Date | undefined;
+  })[];
 };
 
 const invalid = (violations: FieldViolation[]): Problem =>
@@ -82,6 +84,12 @@ const checkPapers = async (tx: Tx, orderKey: string, { signatures }: Report): Pr
 
 /** If the request dies before it has checked its signatures, a worker does so after this time. */
 const checkWithinMs = 10_000;
+
+/** Notes that the signatures of a locked order have changed, so that a check in progress starts again. */
+export const scheduleSignatureCheck = async (tx: Tx, orderKey: string): Promise<void> => {
+  await tx.query('UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = $1', [orderKey]);
+  await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
+};
 
 /** Stores the signatures that are new, as `unconfirmed`, and returns how many those are. */
 const insertSignatures = async (
@@ -148,8 +156,7 @@ export const recordSignatures = async (
     detail: { count },
     ...actor,
   });
-  await tx.query('UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = $1', [orderKey]);
-  await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
+  await scheduleSignatureCheck(tx, orderKey);
   return true;
 };
 

@@ -136,7 +136,7 @@ const clockSkewMs = 5 * 60_000;
  * Reads a PKCS#12 file by path, or as base64 if no such file exists. The value may be the key itself, so
  * errors do not quote it.
  */
-const readIdentity = async (given: string, password: string): Promise<SigningIdentity> => {
+export const readIdentity = async (given: string, password: string): Promise<SigningIdentity> => {
   const isFile = existsSync(given);
   try {
     return fromPkcs12(isFile ? await readFile(given) : Buffer.from(given, 'base64'), password);

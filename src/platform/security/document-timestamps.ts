@@ -23,10 +23,11 @@ const unavailable = (reason: string, detail: string): Problem =>
 /**
  * Timestamps the bank's signatures through the connection `signatures.timestamps`; undefined without one. The function
  * throws the Problem `unavailable` if the authority fails, a certificate is revoked, or required data is missing.
+ * Without an identity, only the authority's chain is examined.
  */
 export const openDocumentTimestamps = async (
   config: TimestampSettings,
-  { certificate, issuers }: SigningIdentity,
+  identity: SigningIdentity | undefined,
 ): Promise<((signature: Buffer) => Promise<Stamp>) | undefined> => {
   const connection = connectionsOf(config).signatures.timestamps;
   if (!connection) return undefined;
@@ -34,7 +35,7 @@ export const openDocumentTimestamps = async (
     '../signed-pdf/long-term.ts'
   );
   const collect = openValidationData(config);
-  const own = [certificate, ...issuers].map(({ raw }) => raw);
+  const own = identity ? [identity.certificate, ...identity.issuers].map(({ raw }) => raw) : [];
   return async (signature) => {
     const token = await requestTimestamp(connection, signature).catch((error: unknown) => {
       throw unavailable(

@@ -80,7 +80,13 @@ describe('the trust store', () => {
     ['a folder with a damaged zip', 1, inFolder],
   ])('is read from %s', async ([, skipped, path]) => {
     const store = await readTrustStore(await path());
-    expect(summaryOf(store, new Date())).toEqual({ roots: 1, authorities: 1, unchained: 0, withoutCrl: 0 });
+    expect(summaryOf(store, new Date())).toEqual({
+      roots: 1,
+      authorities: 1,
+      unchained: 0,
+      withoutCrl: 0,
+      hasClearedChain: true,
+    });
     expect(store.skipped).toHaveLength(skipped);
   });
 

@@ -1,6 +1,8 @@
 import { codeOf } from '../../shared/errors.ts';
+import { ExpectedError } from '../cli/errors.ts';
 import type { Config } from '../config.ts';
 import type { RunInThread } from '../fair-threads.ts';
+import { Problem } from '../http/problem.ts';
 import { type CheckOptions, type PdfCheck, pdfLimits, type TrustStore } from './contract.ts';
 import { openCrlFetcher } from './crl-fetcher.ts';
 import type { Examination } from './examine.ts';
@@ -52,6 +54,17 @@ export type PdfChecker = (
   bytes: Uint8Array,
   options?: Pick<CheckOptions, 'original'> & Caller,
 ) => Promise<PdfCheck>;
+
+/** A checker for routes: an unreadable trust store is the Problem `unavailable`, which names no path. */
+export const forRequests =
+  (check: PdfChecker): PdfChecker =>
+  (bytes, options) =>
+    check(bytes, options).catch((error: unknown) => {
+      if (!(error instanceof ExpectedError)) throw error;
+      throw new Problem('unavailable', 'The trust store cannot be read. `lastro doctor` shows why.', {
+        members: { reason: 'trust_store_unreadable' },
+      });
+    });
 
 /** Renewed CRLs and removed roots take effect this much later. */
 const trustReloadMs = 60_000;

@@ -48,6 +48,11 @@ export type CheckedSignature = Outcome &
     /** The earliest trusted timestamp, or else the time that the signer claims, if any. ISO 8601 in UTC. */
     signedAt: string | null;
     timeSource: 'timestamp' | 'claimed';
+    /**
+     * The time that the signer claims, if the timestamp is over five minutes later. Anyone can add a timestamp to an old
+     * signature, so it was made at some time between the two.
+     */
+    claimedAt?: string | undefined;
     /** The name of the signature's form field. */
     field: string;
     certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;

@@ -91,7 +91,7 @@ const pathOf = (certificate: Certificate, pool: readonly Certificate[]): Certifi
 const nameOf = (name: pkijs.RelativeDistinguishedNames): string => `"${commonName(name) ?? 'unnamed'}"`;
 
 /**
- * Collects the chains and current CRLs of a signer (the first of `own`) and of a token's authority, from those two, from
+ * Collects the chains and current CRLs of a signer (the first of `own`, if any) and of a token's authority, from those two, from
  * SIGNATURE_TRUST and through the connection `signatures.revocation`.
  */
 export const openValidationData = (
@@ -103,15 +103,12 @@ export const openValidationData = (
   return async (own, token) => {
     const [trust, cms, now] = [await trustStore(), readCms(token), new Date()];
     if (trust && !parsed.has(trust)) parsed.set(trust, readable(trust.certificates, readCertificate));
-    const pool = [
-      ...readable(own, readCertificate),
-      ...cms.certificates,
-      ...((trust && parsed.get(trust)) ?? []),
-    ];
+    const signers = readable(own, readCertificate);
+    const pool = [...signers, ...cms.certificates, ...((trust && parsed.get(trust)) ?? [])];
     const stored = readable([...(trust?.crls ?? []), ...cms.crls], readCrl);
     const [certificates, crls] = [new Map<string, Buffer>(), new Map<string, Buffer>()];
     const [missing, revoked] = [new Set<string>(), new Set<string>()];
-    for (const path of [...pool.slice(0, 1), signerOf(cms)].map((leaf) => pathOf(leaf, pool)))
+    for (const path of [...signers.slice(0, 1), signerOf(cms)].map((leaf) => pathOf(leaf, pool)))
       for (const [index, certificate] of path.entries()) {
         certificates.set(certificate.sha256, certificate.der);
         const [issuer, issuerName] = [path[index + 1], nameOf(certificate.fields.issuer)];

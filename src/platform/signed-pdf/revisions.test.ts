@@ -152,6 +152,27 @@ describe('a later signature', () => {
     expect(await codesOf(signPdf(once, otavio, options))).toEqual([code, 'valid']);
   });
 
+  it('may not cover a page in parts, by its own widgets or with other signatures', async () => {
+    const strip = (index: number) => [0, index * 120, 595, index * 120 + 120];
+    const page = objectOf(contract, 3);
+    const pages = '<< /Type /Pages /Count 2 /Kids [3 0 R 6 0 R] >>';
+    const first = signPdf(contractPdf(undefined, { 2: pages, 6: page }), helena);
+    const field = nextObject(first) + 2;
+    const kids = `${field + 1} 0 R ${field + 2} 0 R`;
+    const widget = (index: number) =>
+      `<< /Subtype /Widget /Parent ${field} 0 R /Rect [${strip(index).join(' ')}] >>`;
+    const objects = {
+      3: objectOf(first, 3).replace(/\/Annots \[[^\]]*/, `$& ${kids}`),
+      [field + 1]: widget(0),
+      [field + 2]: widget(1),
+    };
+    const tiled = signPdf(first, otavio, { fieldEntries: `/Kids [${kids}]`, objects });
+    expect(await codesOf(tiled)).toEqual(['covered', 'valid']);
+    const three = [0, 1, 2].reduce((pdf, index) => signPdf(pdf, otavio, { rect: strip(index) }), once);
+    expect((await check(three)).code).toBe('valid');
+    expect((await check(signPdf(three, otavio, { rect: strip(3) }))).code).toBe('covered');
+  });
+
   it('may lie on a line to sign on, but not on a page whose text cannot be located', async () => {
     const twice = (pdf: Buffer) => signPdf(signPdf(pdf, helena), otavio, { rect: [50, 730, 250, 756] });
     expect(await codesOf(twice(contractPdf(['CONTRATO', '______________'])))).toEqual(['valid', 'valid']);

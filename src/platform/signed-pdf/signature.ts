@@ -13,6 +13,7 @@ import {
 } from './pki/certificate.ts';
 import { type Validation, validateCertificate } from './pki/chain.ts';
 import { attributeValues, type Cms, claimedTimeOf, cmsIds, readCms, signerOf, verifyCms } from './pki/cms.ts';
+import { clockSkewMs } from './pki/crl.ts';
 import { holderOf } from './pki/holder.ts';
 import { trustTimestamp, verifyTimestamp } from './pki/timestamp.ts';
 import { attempt, outcome, Refusal } from './refusal.ts';
@@ -152,7 +153,8 @@ export const checkSignature = (
     name: null,
     signedAt: null,
     timeSource: 'claimed',
-    field: field.name,
+    // PostgreSQL cannot store NUL or half of a surrogate pair.
+    field: field.name.replaceAll(/[\p{Cc}\p{Cs}]/gu, ' '),
     certificate: null,
     caveats: [],
   };
@@ -168,6 +170,7 @@ export const checkSignature = (
     const proof = attempt('The timestamp', () => proofOf(opened, archived, validation));
     const proven = proof instanceof Refusal ? undefined : proof;
     if (proven) Object.assign(facts, { signedAt: instant(proven.at), timeSource: 'timestamp' });
+    if (proven && claimed && +claimed < +proven.at - clockSkewMs) facts.claimedAt = instant(claimed);
     const caveats = validateCertificate(signer, { proven: proven?.at, claimed }, validation);
     if (proof instanceof Refusal) throw proof;
     checkUsage(signer);

@@ -6,9 +6,12 @@ import './signed-pdf.css';
 
 type Check = SignedDocument['check'];
 
-const whenWords = ({ signedAt, timeSource }: Check['signatures'][number]): string | null =>
-  signedAt &&
-  `${day(signedAt)}, ${time(signedAt)}, ${timeSource === 'timestamp' ? 'com carimbo do tempo' : 'hora declarada'}`;
+const whenWords = ({ signedAt, claimedAt, timeSource }: Check['signatures'][number]): string | null => {
+  if (!signedAt) return null;
+  const when = (at: string): string => `${day(at)}, ${time(at)}`;
+  if (claimedAt) return `${when(claimedAt)}, hora declarada; carimbo do tempo de ${when(signedAt)}`;
+  return `${when(signedAt)}, ${timeSource === 'timestamp' ? 'com carimbo do tempo' : 'hora declarada'}`;
+};
 
 /** The signatures of a PDF, each with whether it counts, and what the check could not establish. */
 export const PdfSigners = ({ check, standings }: { check: Check; standings: readonly PdfStanding[] }) => {

@@ -7,6 +7,8 @@ type Box = { readonly left: number; readonly bottom: number; readonly right: num
 
 /** A signature stamp takes 2 to 6% of an A4 page. */
 const maxShareOfPage = 0.15;
+/** For all signatures of a page together. */
+const maxShareOfAll = 0.5;
 const flags = { noZoom: 8, noRotate: 16 };
 
 const areaOf = ({ left, bottom, right, top }: Box): number => (right - left) * (top - bottom);
@@ -67,27 +69,45 @@ const covered = (what: string, page: PDFPage): Refusal =>
 /**
  * Checks that a new signature appearance hides nothing of a page as it was before. Readers clip an appearance to its
  * widget's rectangle, so that is what is compared.
+ * @param widgets those that one update shows on this page
+ * @param isPrepared whether they were in place before, as an empty field
  * @throws Refusal
  */
-export const checkAppearance = (earlier: Revision, page: PDFPage, later: Revision, widget: PdfDict): void => {
+export const checkAppearance = (
+  earlier: Revision,
+  page: PDFPage,
+  later: Revision,
+  widgets: readonly PdfDict[],
+  isPrepared: boolean,
+): void => {
   const { get, list } = earlier;
-  const box = boxOf(later, widget, 'Rect');
+  const boxes = widgets.map((widget) => boxOf(later, widget, 'Rect'));
+  const hides = (other: Box): boolean => boxes.some((box) => overlap(box, other));
+  const isSignature = (annotation: PdfDict): boolean =>
+    nameOf(get(ownerOf(earlier, annotation, 'FT'), 'FT')) === 'Sig';
+  const annotations = list(page.dict, 'Annots').filter((one) => one instanceof PdfDict);
   const shown = ownerOf(earlier, page.dict, 'CropBox');
   const sheet = shown
     ? boxOf(earlier, shown, 'CropBox')
     : boxOf(earlier, ownerOf(earlier, page.dict, 'MediaBox'), 'MediaBox');
-  if (areaOf(box) > areaOf(sheet) * maxShareOfPage) throw covered('covers a large part of', page);
+  const shareOf = (all: readonly Box[]): number =>
+    all.reduce((sum, box) => sum + areaOf(box), 0) / areaOf(sheet);
+  if (shareOf(boxes) > maxShareOfPage) throw covered('covers a large part of', page);
+  const stamps = annotations
+    .filter((one) => isSignature(one) && ownerOf(earlier, one, 'V') && isVisible(earlier, one))
+    .map((one) => boxOf(earlier, one, 'Rect'));
+  if (!isPrepared && shareOf([...stamps, ...boxes]) > maxShareOfAll)
+    throw covered('covers, with the others, most of', page);
   const isRotated = (numberOf(get(ownerOf(earlier, page.dict, 'Rotate'), 'Rotate')) ?? 0) % 360 !== 0;
-  if ((numberOf(later.get(widget, 'F')) ?? 0) & (flags.noZoom | (isRotated ? flags.noRotate : 0)))
+  const floating = flags.noZoom | (isRotated ? flags.noRotate : 0);
+  if (widgets.some((widget) => (numberOf(later.get(widget, 'F')) ?? 0) & floating))
     throw covered('has no fixed place on', page);
   const glyphs = glyphsOf(page);
-  if (glyphs.some((glyph) => overlap(box, glyph))) throw covered('covers text on', page);
+  if (glyphs.some(hides)) throw covered('covers text on', page);
   if (glyphs.length === 0 && hasArtwork(earlier, page.dict))
     throw covered('may hide something: no text can be located on', page);
-  const isContent = (annotation: PdfObject | undefined): boolean =>
-    annotation instanceof PdfDict &&
-    !['Link', 'Popup'].includes(nameOf(get(annotation, 'Subtype')) ?? '') &&
-    nameOf(get(ownerOf(earlier, annotation, 'FT'), 'FT')) !== 'Sig';
-  if (list(page.dict, 'Annots').some((one) => isContent(one) && overlap(box, boxOf(earlier, one, 'Rect'))))
+  const isContent = (annotation: PdfDict): boolean =>
+    !['Link', 'Popup'].includes(nameOf(get(annotation, 'Subtype')) ?? '') && !isSignature(annotation);
+  if (annotations.some((one) => isContent(one) && hides(boxOf(earlier, one, 'Rect'))))
     throw covered('covers a form field or an annotation on', page);
 };

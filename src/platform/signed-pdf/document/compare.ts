@@ -201,7 +201,16 @@ export const compareRevisions = (
       throw changed('shows one signature more often than once for each page');
     return { field, isVisible: shown.length > 0 };
   });
-  for (const { page, widget } of walk.placed)
-    if (isVisible(later, widget)) checkAppearance(earlier, page, later, widget);
+  const visible = walk.placed.filter(({ widget }) => isVisible(later, widget));
+  for (const [page, placed] of Map.groupBy(visible, (one) => one.page)) {
+    const widgets = placed.map(({ widget }) => widget);
+    checkAppearance(
+      earlier,
+      page,
+      later,
+      widgets,
+      widgets.every((widget) => walk.filled.has(widget)),
+    );
+  }
   return touched;
 };

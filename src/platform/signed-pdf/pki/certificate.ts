@@ -69,7 +69,7 @@ export const subjectAttribute = (name: pkijs.RelativeDistinguishedNames, type: s
 export const commonName = (name: pkijs.RelativeDistinguishedNames): string | null =>
   subjectAttribute(name, '2.5.4.3')
     .at(-1)
-    ?.replaceAll(/[\p{Cc}\p{Cf}]/gu, ' ') ?? null;
+    ?.replaceAll(/[\p{Cc}\p{Cf}\p{Cs}]/gu, ' ') ?? null;
 
 /** A certificate without the extension may be used for anything (RFC 5280, 4.2.1.3). */
 export const allowsUsage = (certificate: Certificate, bits: number): boolean => {

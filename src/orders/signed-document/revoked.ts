@@ -1,0 +1,73 @@
+import { readContent } from '../../mandates/mandates.ts';
+import type { Tx } from '../../platform/postgres/pool.ts';
+import type { PdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
+import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
+import type { PdfVerdict } from '../authority/check-schema.ts';
+import type { Actor } from '../model.ts';
+import { recordEvent } from '../signing/close.ts';
+import type { PaperDeps } from '../signing/papers.ts';
+import { scheduleSignatureCheck } from '../signing/signatures.ts';
+import type { SigningRow } from '../signing/state.ts';
+import { signingTimeOf } from './standings.ts';
+import { readVerdicts, writeVerdict } from './store.ts';
+
+/** Today's verdicts on an order's stored PDFs, by their SHA-256. */
+export type Rechecks = ReadonlyMap<string, PdfVerdict>;
+
+const isValid = ({ status }: CheckedSignature): boolean => status === 'valid';
+const isRevoked = (signature: CheckedSignature | undefined): signature is CheckedSignature =>
+  signature?.code === 'revoked' || signature?.code === 'revoked_since';
+
+/** Checks the stored PDFs of an open order again, since a CRL may have been published. Not for a transaction. */
+export const recheckStored = async (
+  { db, store, checkPdf }: PaperDeps & { checkPdf: PdfChecker },
+  { orderKey, state }: SigningRow,
+  caller: string,
+): Promise<Rechecks> => {
+  const rechecks = new Map<string, PdfVerdict>();
+  if (state !== 'awaiting_signatures') return rechecks;
+  for (const { sha256, check } of await readVerdicts(db, orderKey))
+    if (check.signatures.some(isValid))
+      rechecks.set(sha256, await checkPdf(await readContent(store, sha256), { caller }));
+  return rechecks;
+};
+
+/**
+ * Takes the signatures whose certificates turned out to be revoked from a locked, open order, and corrects their
+ * verdicts. An expired certificate changes nothing. Returns whether the order's signatures must be checked.
+ */
+export const dropRevoked = async (
+  tx: Tx,
+  order: SigningRow,
+  rechecks: Rechecks,
+  by: Actor & { at: Date },
+): Promise<boolean> => {
+  const { orderKey, state } = order;
+  if (state !== 'awaiting_signatures') return false;
+  let isChanged = false;
+  for (const verdict of await readVerdicts(tx, orderKey)) {
+    const { sha256, receivedAt, check } = verdict;
+    const today = rechecks.get(sha256);
+    const signatures = check.signatures.map((one, index) => {
+      const again = today?.signatures[index];
+      return isValid(one) && isRevoked(again) ? again : one;
+    });
+    const revoked = check.signatures.filter((one, index) => one !== signatures[index]);
+    if (!today || revoked.length === 0) continue;
+    await writeVerdict(tx, orderKey, { ...verdict, check: { ...today, signatures } });
+    for (const one of revoked)
+      await tx.query(
+        `DELETE FROM assinaturas
+         WHERE (envelope_id, documento, assinada_em) = ($1, $2, $3) AND papel_sha256 IS NOT NULL`,
+        [orderKey, one.cpf, signingTimeOf(one, receivedAt)],
+      );
+    const event = { type: 'certificate_revoked', action: 'order.certificate_revoked' };
+    await recordEvent(tx, order, { ...event, ...by, detail: { sha256, count: revoked.length } });
+    isChanged = true;
+  }
+  if (!isChanged) return false;
+  // The check stores nothing for an order that has no signature left.
+  await tx.query('UPDATE partes SET conferencia = NULL WHERE envelope_id = $1', [orderKey]);
+  await scheduleSignatureCheck(tx, orderKey);
+  return true;
+};
