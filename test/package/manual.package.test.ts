@@ -8,7 +8,7 @@ import { emptyFolder, installed, launcher, start } from './install.ts';
 
 const guides =
   `archive connections consolidate consorcio data desk-api erasure features identity lake ledger library load mandates migrate
-  models monitoring orders pipelines pipelines-http quarantine quorum quorum-certificate recovery reports sandbox
+  models monitoring orders pipelines pipelines-http quarantine quorum quorum-certificate recipes recovery reports sandbox
   schedules sql upgrading`
     .split(/\s+/)
     .map((name) => `docs/${name}.md`);
@@ -18,7 +18,6 @@ const project = async (name) => {
   const [folder, installation] = [await emptyFolder(name), await installed()];
   await symlink(join(installation, 'node_modules'), join(folder, 'node_modules'));
   await cp(join(installation, 'package.json'), join(folder, 'package.json'));
-  await cp(join(installation, 'node_modules/lastro/examples'), join(folder, 'examples'), { recursive: true });
   const ports = {
     8080: String(await freePort()),
     8081: String(await freePort()),
