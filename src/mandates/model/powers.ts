@@ -3,7 +3,13 @@ import type { Rule } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
 import { type Compiled, compile } from './compile.ts';
 import { type Part, partsOf, type Versioned } from './holdings.ts';
-import { grantTermOf, mandatoryPeople, reservationsOf, termAsReservation } from './members.ts';
+import {
+  grantTermOf,
+  isNeverInForce,
+  mandatoryPeople,
+  reservationsOf,
+  termAsReservation,
+} from './members.ts';
 import { type Company, documentOf, type Representative } from './schema.ts';
 
 export type { Versioned };
@@ -72,10 +78,13 @@ export const mandateOf = (own: Versioned, stored: ReadonlyMap<string, Versioned>
       ([document, own]): Signer => ({
         document,
         name: own[0]?.entry.name ?? '',
-        reservations: own.flatMap(({ entry, content }) => [
-          ...(isSingle(entry) || mandatory.has(entry) ? reservationsOf(entry) : []),
-          ...(mandatory.has(entry) ? termAsReservation(content, entry) : []),
-        ]),
+        // A person whose grants are never in force has no membership that could block them.
+        reservations: own.every(({ entry, content }) => isNeverInForce(content, entry))
+          ? [{ kind: 'suspended' }]
+          : own.flatMap(({ entry, content }) => [
+              ...(isSingle(entry) || mandatory.has(entry) ? reservationsOf(entry) : []),
+              ...(mandatory.has(entry) ? termAsReservation(content, entry) : []),
+            ]),
         ...revocationsOf(own),
         ...(own[0]?.entry.cnpj !== undefined && { company: true as const }),
       }),
