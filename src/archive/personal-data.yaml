@@ -9,7 +9,7 @@
     archive_receipts: { plain: batch_id leaf ordem_id version_hash salt outcome }
     archive_restores: { kept: restored_by, plain: ordem_id batch_id }
     archive_scans: { plain: source segments }
-    archive_areas: { kept: hold_reason hold_by, plain: area_id older_than }
+    archive_areas: { kept: hold_reason hold_by, text: hold_reason, plain: area_id older_than }
     archive_erasures: { kept: reference requested_by, plain: erasure_id mode reports mentions }
   store:
     - { prefix: archive/, about: Receipts and signed roots, erasure: plain }

@@ -39,6 +39,8 @@ export {
   type Readers,
   rawRowsProperty,
   readersSchema,
+  type SourceLayout,
+  sourceProperty,
 } from './iceberg/governance.ts';
 export { keyOf, readLocation, readMetadata } from './iceberg/io.ts';
 export type { DataFile, LiveFile, PartitionValue } from './iceberg/manifests/data-file.ts';
@@ -89,6 +91,7 @@ export {
   loadTable,
   openLake,
   requireTransactions,
+  setProperties,
   tableFiles,
   withSchemaChanges,
 } from './iceberg/tables.ts';

@@ -6,13 +6,13 @@
   retention: The retention period of the model's decisions
   tables:
     decisoes_credito: { kept: proposta_id variaveis cliente_id, plain: decisao_id modelo area_id decisao requisicao snapshots }
-    revisoes_decisao: { kept: pedida_por pedido respondida_por resposta, plain: decisao_id resultado }
+    revisoes_decisao: { kept: pedida_por pedido respondida_por resposta, text: pedido resposta, plain: decisao_id resultado }
     model_versions:
       kept: declaration trained_by
       plain: model version_id area_id artefact snapshots evaluation objections run_id
-    model_roles: { kept: given_by reason, plain: model role overruled }
+    model_roles: { kept: given_by reason, text: reason, plain: model role overruled }
     model_comparisons: { plain: model result }
     model_reports: { plain: model report retrain }
-    model_cut_offs: { kept: changed_by reason, plain: model }
-    model_change_requests: { kept: requested_by reason, plain: model change }
+    model_cut_offs: { kept: changed_by reason, text: reason, plain: model }
+    model_change_requests: { kept: requested_by reason, text: reason, plain: model change }
     model_validations: { plain: model counts }

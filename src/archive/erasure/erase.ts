@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import {
   commit,
   type DataFile,
@@ -9,7 +8,7 @@ import {
   type Table,
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { addJournalEntry } from '../../platform/journal/journal.ts';
+import { addJournalEntry, type Journal, subjectHasher } from '../../platform/journal/journal.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
@@ -33,6 +32,7 @@ import { type Retained, retainedBy, rulesByArea } from './retention.ts';
 export type EraseDeps = MaintenanceDeps &
   PurgeDeps & {
     readonly clock: () => Date;
+    readonly journal: Journal;
     /** Returns those of the orders that are still in DynamoDB, where the order service must erase them. */
     readonly liveOrders: (orderIds: readonly string[]) => Promise<readonly string[]>;
     /**
@@ -116,7 +116,10 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     if (request.dryRun || retained.length > 0) {
       const outcome = request.dryRun ? 'dry run' : 'refused';
       const counts = { orders: orders.length, mentions: mentioned.length };
-      await auditErasure(pool, request, now, subjectKey(request.subject), { outcome, ...counts });
+      await auditErasure(pool, request, now, await subjectKey(deps.journal, request.subject), {
+        outcome,
+        ...counts,
+      });
       return none;
     }
     const changed = [...orders, ...cleaned];
@@ -207,10 +210,10 @@ const auditErasure = (
 
 /**
  * Hashes the subject for the audit trail, which is kept for years, cannot be erased, and so must not name a
- * person.
+ * person. The hash is keyed, because all CPFs can be tried against a plain one.
  */
-const subjectKey = (subject: Subject): string =>
-  `subject:${createHash('sha256').update(JSON.stringify(subject)).digest('hex').slice(0, 16)}`;
+const subjectKey = async (journal: Journal, subject: Subject): Promise<string> =>
+  `subject:${(await subjectHasher(journal))(JSON.stringify(subject)).slice(0, 16)}`;
 
 const versionKey = ({ orderId, hash }: { orderId: string; hash: string }): string => `${orderId}\n${hash}`;
 

@@ -1,16 +1,24 @@
+import { hash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
+import { memoryOrders } from '../../../test/archive/memory-orders.ts';
+import { openTestArchive, order } from '../../../test/archive/test-archive.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { eventually } from '../../../test/services/desk.ts';
+import { exportNow } from '../../../test/services/export-now.ts';
+import { ingestEvents } from '../../../test/services/ingest-events.ts';
 import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/mandates.ts';
 import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
 import { register as consolidate } from '../../consolidate/cli.ts';
 import { createTag, loadTable } from '../../lake/lake.ts';
 import { register as load } from '../../load/cli.ts';
+import { register as modelCommands } from '../../models/cli.ts';
 import { definePipeline } from '../../pipelines/definition/define.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
 import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
+import { openJournal } from '../../platform/journal/journal.ts';
 import type { SubjectReport } from '../../reports/subject/subject.ts';
 import { register as access } from '../commands/access.ts';
 import { register as eraseCommand } from '../commands/erase.ts';
@@ -24,6 +32,7 @@ const marks = [zuleica, dotted(zuleica), 'Zuleica', 'zuleica@'];
 let desk: MandatesDesk;
 let pipelines: PipelineFixture;
 let env: Record<string, string>;
+let dynamo: OrdersStandIn;
 let firstLoad: string;
 let orderKey: string;
 
@@ -186,14 +195,58 @@ const fillLake = async (): Promise<void> => {
   await pipelines.run(clientes);
 };
 
+const limites = definePipeline({
+  name: 'limites',
+  about: 'Limites',
+  personal: { cpf: { erase: 'delete' }, nome: 'hidden' },
+  source: { kind: 'stream', name: 'cadastro' },
+  windows: [{ every: 'day', from: '2024-01-10' }],
+  silver: {
+    columns: {
+      conta: { type: 'string', from: 'chave' },
+      cpf: { type: 'string', from: 'documento.cpf' },
+      nome: { type: 'string', from: 'documento.nome' },
+    },
+    key: ['conta'],
+  },
+});
+
+const fillStream = async (): Promise<void> => {
+  await ingestEvents({ pool: desk.db, lake: pipelines.lake }, 'cadastro', '2024-01-10', [
+    ['c1', '{"nome":"Zuleica"}'],
+    ['c1', `{"cpf":"${zuleica}","nome":"Zuleica Quaresma"}`],
+    ['c2', `{"cpf":"${osvaldo}","nome":"Osvaldo"}`],
+    ['c3', `{"cpf":"${zuleica}","nome":"Zuleica" broken`],
+  ]);
+  await pipelines.run(limites);
+};
+
+/** She requested one archived order, and is mentioned in another. */
+const fillArchive = async (): Promise<void> => {
+  const orders = memoryOrders([
+    order('ord_1', { cliente_requisitante_id: { S: zuleica }, metadados: { M: { nome: { S: 'Zuleica' } } } }),
+    order('ord_2', { metadados: { M: { indicacao: { S: dotted(zuleica) } } } }),
+  ]);
+  const archive = await openTestArchive(desk.db, orders, pipelines.lake.store);
+  await archive.run({ journal: openJournal(desk.parts.config, desk.db, pipelines.lake.store) });
+  await archive.close();
+};
+
 beforeAll(async () => {
   desk = await openMandatesDesk();
+  dynamo = await startOrdersTable();
   const entries = {
     'app.eventos': { about: '', personal: { document: { shown: 'hidden', erase: 'delete' } } },
     '*': { about: '' },
   };
   const policies = await file('policies.json', JSON.stringify({ purposes: {}, tables: entries }));
-  env = { DATABASE_URL: desk.databaseUrl, LASTRO_HOME: desk.home, LAKE_POLICIES: policies };
+  env = {
+    DATABASE_URL: desk.databaseUrl,
+    LASTRO_HOME: desk.home,
+    LAKE_POLICIES: policies,
+    LASTRO_MODELS: join(desk.home, 'models'),
+    AWS_ENDPOINT_URL_DYNAMODB: dynamo.url,
+  };
   await file('rg.pdf', pdfOf('RG de Zuleica Quaresma'));
   await file('proc.pdf', pdfOf('Procuração de Zuleica Quaresma'));
   const apply = async (isLater: boolean, reason: string) =>
@@ -202,6 +255,8 @@ beforeAll(async () => {
   ({ orderKey } = await desk.orderFor(cnpj, { guarantors: [{ type: 'person', document: gaspar }] }));
   await apply(true, 'Fim do mandato');
   await fillLake();
+  await fillStream();
+  await fillArchive();
   const as = await desk.token('*', 'reports:read reports:write');
   const body = {
     kind: 'participant-orders',
@@ -223,6 +278,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await pipelines.close();
+  await dynamo.close();
   await desk.close();
 });
 afterEach(() => {
@@ -233,7 +289,8 @@ describe('a person who is in every capability', () => {
   it('is answered with everything that a dry run finds, which changes nothing', async () => {
     const before = await placesWith(marks);
     const dry = await erase(zuleica, '--dry-run');
-    expect(await placesWith(marks)).toEqual(before);
+    const plainHash = hash('sha256', JSON.stringify({ clientId: zuleica })).slice(0, 16);
+    expect(await placesWith([...marks, plainHash])).toEqual(before);
     const { body } = await desk.call<SubjectReport>('POST', '/v1/reports/subject', {
       as: await desk.token('*', 'admin'),
       body: { document: zuleica, purpose: 'Pedido do titular 4711' },
@@ -266,11 +323,17 @@ describe('a person who is in every capability', () => {
       -1,
     )?.summary;
     const answer = await erase(zuleica);
-    expect(answer).toMatchObject({ exitCode: 0, remaining: [] });
+    expect(answer).toMatchObject({
+      exitCode: 0,
+      remaining: [],
+      archive: { erased: 1, mentions: [{ orderId: 'ord_2', outcome: 'replaced' }] },
+    });
     expect(answer.lake.erased.map(({ table }) => table).sort()).toEqual([
       ...[
         'app.eventos',
         'app.eventos_quarantine',
+        'bronze.cadastro',
+        'bronze.cadastro_quarentena',
         'bronze.clientes',
         'credito.clientes',
         'credito.clientes_quarantine',
@@ -283,6 +346,7 @@ describe('a person who is in every capability', () => {
         'silver.clientes_historico',
       ],
       'silver.clientes_quarentena',
+      'silver.limites',
     ]);
     // The export of the company's orders never had her.
     expect(await placesWith(marks)).toEqual(
@@ -305,12 +369,61 @@ describe('a person who is in every capability', () => {
 
   it('does not come back with a rebuild or a rollback, and everyone else stays', async () => {
     await pipelines.run(clientes, { rebuild: true });
+    await pipelines.run(limites, { rebuild: true });
+    expect(await pipelines.rows('silver.limites', 'conta')).toEqual([{ conta: 'c2' }]);
     await run(load, 'load', 'rollback', firstLoad).catch(() => {});
     expect(await placesWith(marks)).toEqual([]);
     expect(await pipelines.rows('gold.rendas', 'titular')).toEqual([{ titular: osvaldo }]);
     expect(await pipelines.rows('app.eventos', 'document')).toEqual([{ document: `{"cpf":"${osvaldo}"}` }]);
     expect(await erase(zuleica)).toMatchObject({ exitCode: 0, remaining: [], lake: { erased: [] } });
   });
+});
+
+describe('a credit decision', () => {
+  const request = async (applicationId: string, reason: string): Promise<void> => {
+    const as = await desk.token('CRD01', 'models:decide');
+    const { variables } = JSON.parse(await readFile(join(desk.home, 'models/giro.request.json'), 'utf8'));
+    const { body } = await desk.call<{ decisionId: string }>('POST', '/v1/models/giro/decisions', {
+      as,
+      body: { applicationId, variables },
+    });
+    const review = await desk.call('POST', `/v1/decisions/${body.decisionId}/review`, {
+      as,
+      body: { request: reason },
+    });
+    expect(review.status, review.text).toBeLessThan(300);
+  };
+
+  beforeAll(async () => {
+    await run(modelCommands, 'model', 'new', 'giro', '--folder', join(desk.home, 'models'));
+    await run(modelCommands, 'model', 'train', 'giro');
+    await run(modelCommands, 'model', 'promote', 'giro', '1', '--reason', 'Primeira versão');
+  });
+
+  it('is kept, and listed wherever it has the CPF', async () => {
+    const cpf = '52998224725';
+    await request(`p-${cpf}`, `Sou o titular do CPF ${dotted(cpf)}`);
+    await exportNow(desk);
+    const answer = await erase(cpf);
+    expect(answer.exitCode).toBe(1);
+    expect(listed(answer)).toContain('lake gold.decisoes_credito');
+    expect(await placesWith([cpf, dotted(cpf)])).toEqual(listed(answer));
+  });
+
+  it('is listed if its review only has the name', async () => {
+    await request('p-2', 'Pedido de Gaspar Fiador, por telefone');
+    expect(listed(await erase(gaspar, '--dry-run'))).toContain('database revisoes_decisao.pedido');
+  });
+});
+
+it('refuses to search or export the audit trail for a period that ends before it begins', async () => {
+  const as = await desk.token('*', 'audit:read');
+  for (const path of ['/v1/audit', '/v1/audit/export']) {
+    const { text } = await desk.call('GET', `${path}?from=2030-01-02T00:00:00Z&to=2030-01-01T00:00:00Z`, {
+      as,
+    });
+    expect(text).toContain('The period ends before it begins.');
+  }
 });
 
 describe('the lake', () => {

@@ -1,5 +1,6 @@
 import { quoteText } from '../../platform/duckdb/session.ts';
-import { erasedProperty } from '../iceberg/governance.ts';
+import { cpfPattern } from '../../shared/cpf-mentions.ts';
+import { declaredSource, erasedProperty, type SourceLayout } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import { loadTable } from '../iceberg/tables.ts';
@@ -7,8 +8,10 @@ import { originOf } from '../lineage/lineage.ts';
 import { expireSnapshots } from '../maintenance/expire.ts';
 import { factsOf, type GovernedTable, governedTables, lineagesOf } from '../policies/decide.ts';
 import { builtInTables, type Policies } from '../policies/policies.ts';
-import { sideTableOf } from '../policies/side-tables.ts';
+import { type SideTable, sideTableOf } from '../policies/side-tables.ts';
+import { findInDropped } from './dropped.ts';
 import {
+  combined,
   type ErasureDeps,
   eraseTable,
   isInEarlierSnapshots,
@@ -20,16 +23,19 @@ import {
 import { erasedVersionsSql } from './history.ts';
 import { anyOf, mentionSql, rowMentionSql } from './mentions.ts';
 import { isOthersSql, type RawSource, rawRule } from './raw-rows.ts';
+import { erasedSlice, personEdit } from './responses.ts';
 import {
   declaredSubjects,
   deleteRule,
   derivedColumns,
   type ErasureRequest,
+  failingRows,
   inheritedSubjects,
   isHeld,
   type Subject,
   subjectRule,
 } from './rules.ts';
+import { eraseVersions } from './versions.ts';
 
 export type LakeDeps = ErasureDeps & { readonly policies: Policies };
 
@@ -39,10 +45,13 @@ export type LakeRequest = ErasureRequest & {
   readonly keepsSnapshots?: boolean;
 };
 
-/** A table that still has the person. `rebuild`: a model has their data without their CPF. `pinned`: in the branch or tag `ref`. */
+/**
+ * A table that still has the person. `rebuild`: it has their data without their CPF. `pinned`: in the branch or tag `ref`.
+ * `source`: it is built from the table `ref`, which keeps the CPF. `dropped`: in the files of a dropped table.
+ */
 export type LakeRemainder = Omit<Left, 'ground'> & {
   readonly table: string;
-  readonly ground: Left['ground'] | 'pinned' | 'rebuild';
+  readonly ground: Left['ground'] | 'pinned' | 'rebuild' | 'source' | 'dropped';
   readonly ref: string | null;
 };
 
@@ -59,14 +68,17 @@ export type LakeErasure = {
  * `isClear`: it declares an erasure and keeps nothing of the person, so its copies may be erased too. `erasedVersions`: see
  * `erasedVersionsSql`.
  */
-type Done = TableOutcome & RawSource & { readonly isClear: boolean; readonly erasedVersions: string };
+type Done = TableOutcome &
+  RawSource & { readonly isClear: boolean; readonly erasedVersions: string; readonly layout: SourceLayout };
 
 type Walk = {
   readonly deps: LakeDeps;
   readonly request: LakeRequest;
   /** Erases a table once, and answers the same to every later call. Undefined: no such table. */
   readonly visit: (name: string) => Promise<Done | undefined>;
-  readonly names: readonly string[];
+  readonly tables: ReadonlyMap<string, GovernedTable>;
+  /** By table: what was erased there of the versions that have no CPF. */
+  readonly versions: Map<string, TableOutcome>;
 };
 
 type Plan = {
@@ -77,23 +89,65 @@ type Plan = {
   readonly computed?: readonly string[];
 };
 
-/** Quality checks keep the rows that they rejected, of all pipelines, in this table. */
-const failingRows = 'qualidade.linhas_reprovadas';
-
 /** A table with its subjects, if raw copies of its rows may be erased: neither it nor its history keeps the person. */
-const clearedSource = async ({ visit }: Walk, name: string): Promise<RawSource | undefined> => {
+const clearedSource = async ({ visit }: Walk, name: string): Promise<Done | undefined> => {
   const [current, history] = [await visit(name), await visit(`${name}_historico`)];
   return current?.isClear && (history?.left.length ?? 0) === 0 ? current : undefined;
 };
 
-const responsesRule = (source: RawSource, schema: Schema, request: ErasureRequest): TableRule => {
-  const { fields } = schema;
+const isPipelineBronze = ({ fields }: Schema): boolean => fields.some(({ name }) => name === 'fatia');
+
+const responsesRule = (
+  source: RawSource & { readonly layout: SourceLayout },
+  schema: Schema,
+  request: ErasureRequest,
+): TableRule => {
   const mentions = (...names: string[]): string =>
-    anyOf(fields.filter(({ name }) => names.includes(name)).map((field) => mentionSql(field, request.cpf)));
+    anyOf(
+      schema.fields.filter(({ name }) => names.includes(name)).map((field) => mentionSql(field, request.cpf)),
+    );
   // A stream's bronze has one event per row.
-  if (!fields.some(({ name }) => name === 'corpo'))
-    return rawRule(schema, source, mentions('chave', 'documento'), request);
-  return { ...deleteRule(mentions('corpo')), fields: source.subjects.map(({ field }) => field) };
+  if (!isPipelineBronze(schema)) return rawRule(schema, source, mentions('chave', 'documento'), request);
+  return {
+    ...deleteRule(mentions('corpo', 'fatia')),
+    edit: personEdit(source.subjects, source.layout, request.cpf),
+  };
+};
+
+/** The silver tables that are built from a bronze table. Any number of pipelines may read one stream. */
+const silversOf = ({ tables }: Walk, bronze: string): GovernedTable[] => {
+  const name = bronze.slice('bronze.'.length);
+  return [...tables.values()].filter(
+    ({ name: each, table }) =>
+      each.startsWith('silver.') &&
+      (declaredSource(table.metadata.properties).stream ?? each.slice('silver.'.length)) === name,
+  );
+};
+
+/** The rule of a quarantine, change or bronze table, if all tables whose rows it repeats are clear of the person. */
+const sidePlan = async (walk: Walk, name: string, { of, kind }: SideTable, schema: Schema): Promise<Plan> => {
+  const { request } = walk;
+  const bronze = kind === 'responses' ? name : of;
+  const isDeclared = (await walk.visit(of))?.subjects.length;
+  const names =
+    bronze.startsWith('bronze.') && !(kind === 'raw' && isDeclared)
+      ? silversOf(walk, bronze).map((each) => each.name)
+      : [of];
+  const sources: Done[] = [];
+  for (const each of names) {
+    const source = await clearedSource(walk, each);
+    if (!source) return {};
+    sources.push(source);
+  }
+  const [first] = sources;
+  if (!first) return {};
+  const source = { ...first, subjects: sources.flatMap(({ subjects }) => subjects) };
+  return {
+    rule:
+      kind === 'raw'
+        ? rawRule(schema, source, rowMentionSql({ schema }, request.cpf), request)
+        : responsesRule(source, schema, request),
+  };
 };
 
 /** Whether an erasure changed a model after the last one that changed its source. */
@@ -113,7 +167,7 @@ const predatesErasure = async ({ lake, pool }: LakeDeps, model: string, source: 
   return rowCount === 1;
 };
 
-const modelPlan = async ({ deps, visit }: Walk, { name, table }: GovernedTable): Promise<Plan> => {
+const modelPlan = async ({ deps, visit, versions }: Walk, { name, table }: GovernedTable): Promise<Plan> => {
   const [lineage] = lineagesOf(deps.policies, name, factsOf(table));
   const [subjects, stale, computed]: [Subject[], string[], string[]] = [[], [], []];
   for (const source of lineage?.tables ?? []) {
@@ -121,10 +175,12 @@ const modelPlan = async ({ deps, visit }: Walk, { name, table }: GovernedTable):
     if (!lineage || !done?.isClear) continue;
     const inherited = inheritedSubjects(lineage, source, done.subjects);
     subjects.push(...inherited);
+    const own = done.subjects.flatMap((subject) => subject.own);
+    if (versions.get(source)?.rows)
+      stale.push(...(lineage.unknown ? ['*'] : derivedColumns(lineage, source, own)));
     const origins = done.subjects.map(({ column }) => originOf(source, column));
     const isCopied = lineage.columns.some(({ copies }) => copies.some((origin) => origins.includes(origin)));
     if (isCopied || (done.rows === 0 && !(await predatesErasure(deps, name, source)))) continue;
-    const own = done.subjects.flatMap((subject) => subject.own);
     const columns = lineage.unknown ? ['*'] : derivedColumns(lineage, source, own);
     if (inherited.length === 0) stale.push(...columns);
     else if (done.rows > 0 || !(await wasErasedWith(deps, name, source))) computed.push(...columns);
@@ -140,19 +196,12 @@ const planOf = async (walk: Walk, governed: GovernedTable): Promise<Plan> => {
   if ((await builtInTables()).has(name)) return {};
   const declared = declaredSubjects(policy, schema);
   const side = sideTableOf(name, table.metadata.properties);
-  if (declared.length === 0 && side && side.kind !== 'history') {
-    const source = await clearedSource(walk, side.of);
-    if (!source) return {};
-    const isRaw = side.kind === 'raw';
-    return {
-      rule: isRaw
-        ? rawRule(schema, source, rowMentionSql({ schema }, request.cpf), request)
-        : responsesRule(source, schema, request),
-    };
-  }
+  if (declared.length === 0 && side && side.kind !== 'history') return sidePlan(walk, name, side, schema);
+  // A response has other people's records too, so a declaration on bronze itself must not delete its row.
+  if (side?.kind === 'responses' && isPipelineBronze(schema)) return sidePlan(walk, name, side, schema);
   if (name === failingRows) {
     const cleared: string[] = [];
-    for (const other of walk.names) {
+    for (const other of walk.tables.keys()) {
       const source = await clearedSource(walk, other);
       if (source)
         cleared.push(`(tabela = ${quoteText(other)} AND NOT ${isOthersSql(schema, source, request.cpf)})`);
@@ -195,9 +244,49 @@ const expireEarlier = async (
   return true;
 };
 
+/** Erases the versions without a CPF of a silver table's rows, wherever they are, and records that in the walk. */
+const eraseVersionsOf = async (
+  walk: Walk,
+  { name, policy, table }: GovernedTable,
+  { rule, subjects = [] }: Plan,
+): Promise<void> => {
+  const { deps, request, tables, versions } = walk;
+  if (!rule || subjects.length === 0) return;
+  const { stream } = declaredSource(table.metadata.properties);
+  const isShared = (stream === undefined ? [] : silversOf(walk, `bronze.${stream}`)).some(
+    (other) => declaredSubjects(other.policy, currentSchema(other.table.metadata)).length === 0,
+  );
+  const held = { ...request, keepsRaw: isShared || isHeld(policy, request) };
+  for await (const [governed, outcome] of eraseVersions(deps, held, tables, { name, subjects, rule })) {
+    versions.set(governed.name, combined(versions.get(governed.name), outcome));
+    if (outcome.files > 0) await expireEarlier(walk, governed, outcome);
+  }
+};
+
+/** Takes the CPF out of the index of a pipeline's requests, from which a rebuild would read it again. */
+const eraseSlices = async ({ deps, request }: Walk, bronze: string): Promise<void> => {
+  await deps.pool.query(
+    `UPDATE pipeline_captures SET slice = (
+       SELECT jsonb_object_agg(key, CASE WHEN value ~ $2 THEN $3 ELSE value END) FROM jsonb_each_text(slice))
+     WHERE pipeline = $1 AND slice::text ~ $2`,
+    [bronze.slice('bronze.'.length), cpfPattern(request.cpf), erasedSlice],
+  );
+};
+
+/** The silver tables of a bronze table that keeps the CPF, if they may have the person's other fields without it. */
+const silversWithoutCpf = async (walk: Walk, bronze: string): Promise<LakeRemainder[]> => {
+  const found: LakeRemainder[] = [];
+  for (const { name } of silversOf(walk, bronze)) {
+    const done = await walk.visit(name);
+    if (done?.subjects.length === 0 && done.left.length === 0)
+      found.push({ table: name, ground: 'source', ref: bronze, rows: 0, columns: [], until: null });
+  }
+  return found;
+};
+
 /**
  * Erases a person from the tables that declare it, and from their history, quarantine, change, bronze and model tables,
- * and searches all other tables for the CPF. Each table is one commit. Safe to repeat.
+ * and searches all other tables, dropped ones too, for the CPF. Safe to repeat.
  */
 export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promise<LakeErasure> => {
   const tables = new Map((await governedTables(deps.lake, deps.policies)).map((each) => [each.name, each]));
@@ -212,15 +301,20 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     const governed = tables.get(name);
     if (!governed || visited.has(name)) return visited.get(name);
     visited.set(name, undefined);
-    const { rule, subjects = [], stale = [], computed = [] } = await planOf(walk, governed);
+    const plan = await planOf(walk, governed);
+    const { rule, subjects = [], stale = [], computed = [] } = plan;
     const hasVersions = rule && tables.has(`${name}_historico`) && subjects.some(({ retain }) => retain);
     const erasedVersions = hasVersions ? await erasedVersionsSql(deps, governed.table, rule) : 'false';
-    const outcome = await eraseTable(deps, name, rule, request);
+    await eraseVersionsOf(walk, governed, plan);
+    const own = await eraseTable(deps, name, rule, request);
+    if (rule?.edit && !request.dryRun) await eraseSlices(walk, name);
+    const outcome = combined(walk.versions.get(name), own);
     const { rows, files, columns, left } = outcome;
     if (files > 0) erased.push({ table: name, columns, rows, files });
     if (rule && (await expireEarlier(walk, governed, outcome))) expiring.push(name);
     const isUnlisted = !rule && left.length === 0 && !(await builtInTables()).has(name);
-    if (isUnlisted && (await isInEarlierSnapshots(deps, governed.table, request.cpf))) inSnapshots.push(name);
+    if (isUnlisted && (await isInEarlierSnapshots(deps, await loadTable(deps.lake, name), request.cpf)))
+      inSnapshots.push(name);
     const remainder = { table: name, rows: 0, columns: [], until: null, ref: null };
     remaining.push(...left.map((each) => ({ ...remainder, ...each })));
     const outdated = files === 0 ? [...stale, ...computed] : stale;
@@ -235,10 +329,16 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
       subjects,
       isClear,
       erasedVersions,
+      layout: declaredSource(governed.table.metadata.properties),
     });
     return visited.get(name);
   };
-  const walk = { deps, request, visit, names: [...tables.keys()] };
+  const walk: Walk = { deps, request, visit, tables, versions: new Map() };
   for (const name of tables.keys()) await visit(name);
+  for (const [name, done] of visited)
+    if (done?.left.length && name.startsWith('bronze.'))
+      remaining.push(...(await silversWithoutCpf(walk, name)));
+  for (const each of await findInDropped(deps, request.cpf))
+    remaining.push({ ...each, ground: 'dropped', ref: null });
   return { erased, remaining, expiring, inSnapshots };
 };

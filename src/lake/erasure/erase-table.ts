@@ -10,13 +10,17 @@ import { type RewriteDeps, retryConflicts } from '../maintenance/compact.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { scanPlan } from '../scan.ts';
 import { countRows, filesWith, mentionSql, rowMentionSql } from './mentions.ts';
-import { erasedResponses, stageResponses } from './responses.ts';
+import { type ResponseEdit, stageResponses } from './responses.ts';
 import type { ErasureRequest, RowRule } from './rules.ts';
 
 export type ErasureDeps = RewriteDeps & { readonly pool: Pool };
 
-/** With `fields`, the rows stay, and the person's records are removed from their responses. */
-export type TableRule = RowRule & { readonly fields?: readonly string[] };
+export type TableRule = RowRule & {
+  /** If set, the rows stay, and their responses are edited. */
+  readonly edit?: ResponseEdit;
+  /** A SQL condition for the rows to look at. Default: those that have the CPF. */
+  readonly finds?: string;
+};
 
 /** Rows that still have the person. `until`: when the last retention period ends. */
 export type Left = {
@@ -38,14 +42,11 @@ export type TableOutcome = {
 const erasedRows = async (
   { session }: ErasureDeps,
   relation: string,
-  { erasable, deleted, replacements, fields }: TableRule,
-  cpf: string,
+  { erasable, deleted, replacements, edit }: TableRule,
 ): Promise<{ select: string; rows: number } | undefined> => {
-  if (fields) {
-    const rows = await stageResponses(session, { relation, condition: erasable }, fields, cpf);
-    const bodies = `(SELECT DISTINCT ON (id) * FROM ${erasedResponses})`;
-    const select = `(SELECT t.* REPLACE (coalesce(e.body, t.corpo) AS corpo) FROM ${relation} t LEFT JOIN ${bodies} e ON e.id = t.captura_id)`;
-    return rows === 0 ? undefined : { select, rows };
+  if (edit) {
+    const staged = await stageResponses(session, { relation, condition: erasable }, edit);
+    return staged.rows === 0 ? undefined : staged;
   }
   const [counted] = await allRows(
     session.connection,
@@ -62,7 +63,7 @@ const erasedRows = async (
 const leftIn = async (
   { session }: ErasureDeps,
   { relation, schema }: { relation: string; schema: ScanPlan['schema'] },
-  rule: RowRule | undefined,
+  rule: TableRule | undefined,
   cpf: string,
 ): Promise<Left[]> => {
   const { held = 'false', retained = 'false', until = 'NULL' } = rule ?? {};
@@ -71,7 +72,7 @@ const leftIn = async (
     `SELECT CASE WHEN ${held} THEN 'legal_hold' WHEN ${retained} THEN 'retention' ELSE 'undeclared' END AS __ground,
        count(*) AS __rows, max(${until})::VARCHAR AS __until,
        ${schema.fields.map((field, at) => `bool_or(${mentionSql(field, cpf)}) AS __c${at}`).join(', ')}
-     FROM ${relation} WHERE ${rowMentionSql({ schema }, cpf)} GROUP BY 1`,
+     FROM ${relation} WHERE ${rule?.finds ?? rowMentionSql({ schema }, cpf)} GROUP BY 1`,
   );
   return found.map((row) => ({
     ground: row['__ground'] as Left['ground'],
@@ -93,6 +94,17 @@ const merged = (left: readonly Left[]): Left[] =>
         .at(-1) ?? null,
   }));
 
+/** The sum of two erasures from one table. */
+export const combined = (first: TableOutcome | undefined, second: TableOutcome): TableOutcome =>
+  first
+    ? {
+        rows: first.rows + second.rows,
+        files: first.files + second.files,
+        columns: [...new Set([...first.columns, ...second.columns])],
+        left: merged([...first.left, ...second.left]),
+      }
+    : second;
+
 /**
  * Searches a table's current files for the person, and rewrites those that the rule changes, one at a time, in one
  * commit. Without a rule it only searches.
@@ -108,7 +120,7 @@ export const eraseTable = (
     const table = await loadTable(deps.lake, name);
     const plan = await planFiles(deps.lake, table);
     const { schema } = plan;
-    const hits = await filesWith(deps, plan, rowMentionSql(plan, cpf));
+    const hits = await filesWith(deps, plan, rule?.finds ?? rowMentionSql(plan, cpf));
     const erasable = rule ? await filesWith(deps, { ...plan, files: hits }, rule.erasable) : [];
     const [replace, written, before, left]: [LiveFile[], DataFile[], Left[], Left[]] = [[], [], [], []];
     let rows = 0;
@@ -118,7 +130,7 @@ export const eraseTable = (
       before.push(...found);
       // A file whose only rows of the person are already deleted loses nothing by a rewrite.
       const isRewritten = rule && (erasable.includes(hit) || found.length === 0);
-      const erased = isRewritten ? await erasedRows(deps, old.relation, rule, cpf) : undefined;
+      const erased = isRewritten ? await erasedRows(deps, old.relation, rule) : undefined;
       if (!erased) {
         left.push(
           ...(found.length > 0

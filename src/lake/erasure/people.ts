@@ -89,7 +89,10 @@ const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable, cpf: 
 export const findInLake = async (deps: LakeDeps, cpf: string): Promise<LakeHolding[]> => {
   const request = { cpf, at: deps.lake.clock(), heldAreas: [], dryRun: true };
   const { erased, remaining, expiring, inSnapshots } = await eraseFromLake(deps, request);
-  const found = Map.groupBy([...erased, ...remaining], ({ table }) => table);
+  const found = Map.groupBy(
+    [...erased, ...remaining.filter(({ ground }) => ground !== 'dropped')],
+    ({ table }) => table,
+  );
   const holdings: LakeHolding[] = [];
   for (const governed of await governedTables(deps.lake, deps.policies)) {
     const parts = found.get(governed.name) ?? [];
@@ -101,5 +104,6 @@ export const findInLake = async (deps: LakeDeps, cpf: string): Promise<LakeHoldi
       records: await recordsOf(deps, governed, cpf),
     });
   }
-  return holdings;
+  const dropped = remaining.filter(({ ground }) => ground === 'dropped');
+  return [...holdings, ...dropped.map(({ table, columns, rows }) => ({ table, columns, rows, records: [] }))];
 };

@@ -8,7 +8,7 @@ import { deleteRule, type ErasureRequest, type RowRule, type Subject } from './r
 export type RawSource = { readonly schema: Schema; readonly subjects: readonly Subject[] };
 
 /** SQL for the text at a path of a JSON column. Null if the column is not JSON. */
-const memberSql = (column: string, path: readonly (string | number)[]): string => {
+export const memberSql = (column: string, path: readonly (string | number)[]): string => {
   const pointer = path.map((part) => `/${String(part).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
   const name = quoteName(column);
   return `CASE WHEN json_valid(${name}) THEN json_extract_string(${name}, ${quoteText(pointer)}) END`;

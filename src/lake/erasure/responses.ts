@@ -2,6 +2,8 @@ import { blobValue } from '@duckdb/node-api';
 import { isRecord, jsonText, parseExact, valueText } from '../../platform/columns/json.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import { cpfPattern } from '../../shared/cpf-mentions.ts';
+import type { SourceLayout } from '../iceberg/governance.ts';
+import type { Subject } from './rules.ts';
 
 const valueAt = (value: unknown, path: string): unknown => {
   if (!isRecord(value)) return undefined;
@@ -11,20 +13,24 @@ const valueAt = (value: unknown, path: string): unknown => {
   return valueAt(members.get(path.slice(0, dot)), path.slice(dot + 1));
 };
 
+/** The text at a path such as `cliente.cpf` of a parsed record. */
+export const textAt = (record: unknown, path: string): string | null => valueText(valueAt(record, path)).text;
+
 /**
- * A JSON response without the records that have the CPF in one of these fields. Other people's records stay, also if they
- * name the person, because silver is rebuilt from them. Undefined: nothing was removed.
+ * A JSON response without the records that `isRemoved` chooses. Undefined: nothing was removed.
+ * @param records the path of its list of records, which stays even if the response as a whole is removed
  */
-export const withoutRecords = (body: string, fields: readonly string[], cpf: string): string | undefined => {
-  const pattern = new RegExp(cpfPattern(cpf));
-  const isPersons = (record: unknown): boolean =>
-    fields.some((field) => pattern.test(valueText(valueAt(record, field)).text ?? ''));
+export const editResponse = (
+  body: string,
+  records: string | undefined,
+  isRemoved: (record: unknown) => boolean,
+): string | undefined => {
   let isChanged = false;
   const prune = (value: unknown): unknown => {
     if (!isRecord(value)) return value;
     if (!Array.isArray(value))
       return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, prune(member)]));
-    const kept = value.filter((record) => !isPersons(record));
+    const kept = value.filter((record) => !isRemoved(record));
     isChanged ||= kept.length < value.length;
     return kept.map(prune);
   };
@@ -35,35 +41,121 @@ export const withoutRecords = (body: string, fields: readonly string[], cpf: str
     // A rejected response. The search after the erasure reports it.
     return undefined;
   }
-  if (isPersons(parsed)) return '[]';
   const pruned = prune(parsed);
+  if (isRemoved(parsed))
+    return records === undefined ? '[]' : jsonText({ [records]: valueAt(pruned, records) ?? [] });
   return isChanged ? jsonText(pruned) : undefined;
 };
 
-/** The table that `stageResponses` fills. */
-export const erasedResponses = 'erased_responses';
-
-/** Stages the bodies of the bronze rows that have `condition`, without the person's records. Returns how many changed. */
-export const stageResponses = async (
-  { connection }: DuckSession,
-  { relation, condition }: { relation: string; condition: string },
+/**
+ * A JSON response without the records that have the CPF in one of these fields. Other people's records stay, also if they
+ * name the person, because silver is rebuilt from them. Undefined: nothing was removed.
+ */
+export const withoutRecords = (
+  body: string,
   fields: readonly string[],
   cpf: string,
-): Promise<number> => {
-  await connection.run(`CREATE OR REPLACE TABLE ${erasedResponses} AS SELECT captura_id AS id, corpo AS body
-    FROM ${relation} WHERE ${condition}`);
-  const ids = await connection.runAndReadAll(`SELECT rowid FROM ${erasedResponses}`);
-  let changed = 0;
-  // One at a time: a body may have many megabytes.
+  records?: string,
+): string | undefined => {
+  const pattern = new RegExp(cpfPattern(cpf));
+  return editResponse(body, records, (record) =>
+    fields.some((field) => pattern.test(textAt(record, field) ?? '')),
+  );
+};
+
+/** A row of a pipeline's bronze. `at`: when it was fetched, in ms. */
+export type Response = {
+  readonly id: string;
+  readonly body: string;
+  readonly slice: Readonly<Record<string, string>>;
+  readonly address: string;
+  readonly at: number;
+};
+
+/** Returns what changes in a response, or undefined. */
+export type ResponseEdit = (
+  response: Response,
+) => Partial<Pick<Response, 'body' | 'slice' | 'address'>> | undefined;
+
+/** What stands in a request in place of an erased CPF. */
+export const erasedSlice = 'apagado';
+
+/** Removes the person's records from a response, and their CPF from its request. */
+export const personEdit = (
+  subjects: readonly Subject[],
+  { records, slices = {}, parent = {} }: SourceLayout,
+  cpf: string,
+): ResponseEdit => {
+  const pattern = new RegExp(cpfPattern(cpf));
+  const fields = subjects.map(({ field }) => field);
+  return ({ body, slice, address }) => {
+    const named = Object.keys(slice).filter((name) => pattern.test(slice[name] ?? ''));
+    const isParent = Object.keys(parent).some((name) => !(name in slice));
+    const isPersons = subjects.some(({ column }) => named.includes(slices[column] ?? ''));
+    // Silver reads an empty body as a response without records.
+    const edited = isPersons
+      ? ''
+      : withoutRecords(body, isParent ? Object.values(parent) : fields, cpf, isParent ? undefined : records);
+    if (named.length === 0) return edited === undefined ? undefined : { body: edited };
+    const blanked = named.map((name) => [name, erasedSlice]);
+    return {
+      body: edited ?? body,
+      slice: { ...slice, ...Object.fromEntries(blanked) },
+      address: named.reduce((text, name) => {
+        const value = slice[name] ?? '';
+        return text.replaceAll(value, erasedSlice).replaceAll(encodeURIComponent(value), erasedSlice);
+      }, address),
+    };
+  };
+};
+
+/** Reads the bronze rows that have `condition` one at a time, because a body may have many megabytes. */
+export async function* responsesIn(
+  { connection }: DuckSession,
+  relation: string,
+  condition: string,
+): AsyncGenerator<Response> {
+  await connection.run(`CREATE OR REPLACE TABLE found_responses AS
+    SELECT captura_id, corpo, fatia, endereco, epoch_ms(obtido_em) FROM ${relation} WHERE ${condition}`);
+  const ids = await connection.runAndReadAll('SELECT rowid FROM found_responses');
   for (const [rowid] of ids.getRows()) {
-    const read = await connection.runAndReadAll(`SELECT body FROM ${erasedResponses} WHERE rowid = ${rowid}`);
-    const bytes = read.getRowsJS()[0]?.[0] as Uint8Array;
-    const body = withoutRecords(new TextDecoder().decode(bytes), fields, cpf);
-    if (body === undefined) continue;
-    await connection.run(`UPDATE ${erasedResponses} SET body = $1 WHERE rowid = ${rowid}`, [
-      blobValue(Buffer.from(body)),
-    ]);
-    changed++;
+    const read = await connection.runAndReadAll(`FROM found_responses WHERE rowid = ${rowid}`);
+    const [id, bytes, slice, address, at] = read.getRowsJS()[0] ?? [];
+    yield {
+      id: String(id),
+      body: new TextDecoder().decode(bytes as Uint8Array),
+      slice: JSON.parse(String(slice)) as Response['slice'],
+      address: String(address),
+      at: Number(at),
+    };
   }
-  return changed;
+}
+
+/** Stages the edits of the bronze rows that have `condition`. Returns how many changed, and SQL for all rows after it. */
+export const stageResponses = async (
+  session: DuckSession,
+  { relation, condition }: { relation: string; condition: string },
+  edit: ResponseEdit,
+): Promise<{ select: string; rows: number }> => {
+  const { connection } = session;
+  await connection.run(
+    'CREATE OR REPLACE TABLE erased_responses (id VARCHAR, body BLOB, slice VARCHAR, address VARCHAR)',
+  );
+  let rows = 0;
+  for await (const response of responsesIn(session, relation, condition)) {
+    const changed = edit(response);
+    if (!changed) continue;
+    const { id, body, slice, address } = { ...response, ...changed };
+    await connection.run('INSERT INTO erased_responses VALUES ($1, $2, $3, $4)', [
+      id,
+      blobValue(Buffer.from(body)),
+      JSON.stringify(slice),
+      address,
+    ]);
+    rows++;
+  }
+  const select = `(SELECT t.* REPLACE (coalesce(e.body, t.corpo) AS corpo, coalesce(e.slice, t.fatia) AS fatia,
+      coalesce(e.address, t.endereco) AS endereco)
+    FROM ${relation} t LEFT JOIN (SELECT DISTINCT ON (id) * FROM erased_responses) e ON e.id = t.captura_id)`;
+  return { select, rows };
 };

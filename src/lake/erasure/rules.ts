@@ -5,6 +5,12 @@ import { type Lineage, originOf } from '../lineage/lineage.ts';
 import type { TablePolicy } from '../policies/table-policy.ts';
 import { anyOf, mentionSql } from './mentions.ts';
 
+/** Quality checks keep the rows that they rejected, of all pipelines, in this table. */
+export const failingRows = 'qualidade.linhas_reprovadas';
+
+/** What stands in an anonymised column that cannot be null. */
+export const anonymised = 'anonimizado';
+
 /** A column that says whose row it is, and what an erasure of that person does. Names are in lower case. */
 export type Subject = Pick<PersonalColumn, 'retain'> & {
   readonly column: string;
@@ -85,10 +91,11 @@ export const deleteRule = (condition: string): RowRule => ({
 
 /**
  * The rule of a table with subjects. A row whose area or date cannot be read is kept.
+ * @param subjects `matches` is a SQL condition for the person's rows. Default: the column has the CPF.
  * @param isReleased a SQL condition for rows whose retention is known to have ended
  */
 export const subjectRule = (
-  subjects: readonly Subject[],
+  subjects: readonly (Subject & { readonly matches?: string })[],
   policy: TablePolicy,
   { fields }: Schema,
   request: ErasureRequest,
@@ -108,7 +115,7 @@ export const subjectRule = (
       : 'NULL::DATE';
     const today = `DATE ${quoteText(request.at.toISOString().slice(0, 10))}`;
     const keeps = subject.retain ? `coalesce(${until} >= ${today}, NOT ${isReleased})` : 'false';
-    const matches = field ? mentionSql(field, request.cpf) : 'false';
+    const matches = subject.matches ?? (field ? mentionSql(field, request.cpf) : 'false');
     return { ...subject, until, matches, retained: `(${matches} AND ${keeps})` };
   });
   const retained = anyOf(parts.map((part) => part.retained));
@@ -124,7 +131,7 @@ export const subjectRule = (
       if (clearing.length === 0 || (required && type !== 'string')) return [];
       const column = quoteName(name);
       return [
-        `CASE WHEN ${erasable(clearing)} THEN ${required ? "'anonimizado'" : 'NULL'} ELSE ${column} END AS ${column}`,
+        `CASE WHEN ${erasable(clearing)} THEN ${required ? quoteText(anonymised) : 'NULL'} ELSE ${column} END AS ${column}`,
       ];
     }),
     held: `(${anyOf(parts.map(({ matches }) => matches))} AND ${hold})`,

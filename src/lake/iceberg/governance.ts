@@ -83,6 +83,27 @@ export const personalProperty = 'lastro.personal';
  */
 export const rawRowsProperty = 'lastro.raw-rows-of.';
 
+const sourceLayoutSchema = z.object({
+  /** The stream whose events are the records. */
+  stream: z.string().optional(),
+  /** The path of the list of records in a response. */
+  records: z.string().optional(),
+  /** By column in lower case: its path in a record, or its name in the request's slice. */
+  fields: z.record(z.string(), z.string()).optional(),
+  slices: z.record(z.string(), z.string()).optional(),
+  /** By name in the slice: its path in a record of the parent's response. */
+  parent: z.record(z.string(), z.string()).optional(),
+});
+
+/** Where a silver table's columns are in bronze, so that an erasure finds them without the pipeline's definition. */
+export type SourceLayout = z.output<typeof sourceLayoutSchema>;
+
+/** Table property that holds the `SourceLayout` as JSON. */
+export const sourceProperty = 'lastro.source';
+
+export const declaredSource = (properties: TableProperties): SourceLayout =>
+  sourceLayoutSchema.parse(JSON.parse(properties[sourceProperty] ?? '{}'));
+
 /** Table property with the time at which `lastro erase` last changed the table. */
 export const erasedProperty = 'lastro.erased';
 

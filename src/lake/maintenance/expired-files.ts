@@ -65,16 +65,23 @@ const metadataKeys = async (lake: Lake): Promise<string[]> => {
   return entries.flatMap((entry) => (entry && keyOf(lake.store, entry.metadataLocation)) ?? []);
 };
 
-/** Deletes the released files of dropped tables whose recovery window has passed; returns how many. */
-export const removeDroppedFiles = async (lake: Lake): Promise<number> => {
-  if (!lake.recovery) return 0;
-  const { rows } = await lake.recovery.db.query<{ folder: string }>(
-    'SELECT DISTINCT folder FROM lake_unreferenced_files',
+/** The folders with released files that no table of the catalog lies in, each with the end of its recovery window. */
+export const droppedFolders = async (lake: Lake): Promise<{ folder: string; until: Date }[]> => {
+  if (!lake.recovery) return [];
+  const { db, windowMs } = lake.recovery;
+  const { rows } = await db.query<{ folder: string; since: Date }>(
+    'SELECT folder, max(since) AS since FROM lake_unreferenced_files GROUP BY folder ORDER BY folder',
   );
   const tables = await metadataKeys(lake);
+  return rows
+    .filter(({ folder }) => !tables.some((key) => key.startsWith(folder)))
+    .map(({ folder, since }) => ({ folder, until: new Date(since.getTime() + windowMs) }));
+};
+
+/** Deletes the released files of dropped tables whose recovery window has passed; returns how many. */
+export const removeDroppedFiles = async (lake: Lake): Promise<number> => {
   let removed = 0;
-  for (const { folder } of rows) {
-    if (tables.some((key) => key.startsWith(folder))) continue;
+  for (const { folder } of await droppedFolders(lake)) {
     const due = [...(await releasedFiles(lake, folder))].flatMap(([key, { isDue }]) => (isDue ? [key] : []));
     await deleteFiles(lake, folder, due);
     removed += due.length;

@@ -91,7 +91,7 @@ const closeAsRaw = (policy: TablePolicy, of: string): TablePolicy => ({
   isRaw: true,
 });
 
-const rowHash = 'hash_linha';
+export const rowHash = 'hash_linha';
 
 /** Silver's unsalted hash of a row would let a reader try out the few values that a mask leaves open. */
 const hideRowHash = (policy: TablePolicy, name: string, facts: TableFacts): TablePolicy =>

@@ -41,6 +41,14 @@ const recordReading = (
     detail: { areas, from, to, ...(text === undefined ? {} : { query: maskText(text) }) },
   });
 
+/** An empty answer to a reversed period would say that nothing happened. */
+const requireOrdered = ({ from, to }: Pick<AuditSearch, 'from' | 'to'>): void => {
+  if (from > to)
+    throw new Problem('validation-failed', 'The period ends before it begins.', {
+      violations: [{ pointer: '/from', message: `expected a time before ${to.toISOString()}` }],
+    });
+};
+
 async function* exportLines(db: Db, search: Omit<AuditSearch, 'limit'>): AsyncGenerator<string> {
   let after: string | undefined;
   do {
@@ -78,6 +86,7 @@ const addExport = (app: Parameters<Routes>[0], deps: Deps): void => {
       const { q: text, from, to } = request.query;
       const areas = visibleAreas(principalOf(request));
       const search = { areas, text, from: new Date(from), to: to ? new Date(to) : deps.clock() };
+      requireOrdered(search);
       await recordReading(deps, request, 'audit.export', search);
       return reply
         .type('application/x-ndjson')
@@ -125,6 +134,7 @@ export const addAuditRoutes = (app: Parameters<Routes>[0], deps: Deps): void => 
           },
         );
       const search = { areas: visibleAreas(principalOf(request)), from, to, text };
+      requireOrdered(search);
       await recordReading(deps, request, 'audit.search', search);
       return searchAudit(deps.db, { ...search, after, limit });
     },

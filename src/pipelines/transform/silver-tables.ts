@@ -16,6 +16,9 @@ import {
   type PartitionBy,
   type PrimitiveType,
   type SchemaChange,
+  type SourceLayout,
+  setProperties,
+  sourceProperty,
   type Table,
   type TableDefinition,
   type Type,
@@ -182,16 +185,36 @@ const prepareTable = async (
   return { table: withSchemaChanges(table, schema), schema };
 };
 
+const sourceLayoutOf = ({ source, silver }: Pipeline): SourceLayout => {
+  const origins = Object.entries(silver.columns).map(([name, { from = name }]) => ({ name, from }));
+  return {
+    stream: source.kind === 'stream' ? source.name : undefined,
+    records: source.records,
+    fields: Object.fromEntries(
+      origins.flatMap(({ name, from }) =>
+        typeof from === 'string' && from !== name.toLowerCase() ? [[name.toLowerCase(), from]] : [],
+      ),
+    ),
+    slices: Object.fromEntries(
+      origins.flatMap(({ name, from }) =>
+        typeof from === 'object' && 'slice' in from ? [[name.toLowerCase(), from.slice]] : [],
+      ),
+    ),
+    parent: source.kind === 'http' ? source.parent?.slice : undefined,
+  };
+};
+
 /**
  * Declares silver's personal columns. The history, quarantine, change and bronze tables inherit them. @throws
  * ContractError
  */
-const withPersonal = (
+const withPersonal = async (
   lake: Lake,
-  { name, personal = {}, silver }: Pipeline,
+  pipeline: Pipeline,
   table: Table,
   planned: readonly string[] = [],
 ) => {
+  const { name, personal = {}, silver } = pipeline;
   const known = [...currentSchema(table.metadata).fields.map((field) => field.name), ...planned];
   const missing = Object.keys(personal).filter((column) => !known.includes(column));
   if (missing.length > 0)
@@ -201,7 +224,12 @@ const withPersonal = (
     const field = silver.columns[column]?.from;
     return [column, typeof each === 'object' && typeof field === 'string' ? { field, ...each } : each];
   });
-  return declarePersonal(lake, table, Object.fromEntries(declared));
+  const layout = JSON.stringify(sourceLayoutOf(pipeline));
+  const described =
+    table.metadata.properties[sourceProperty] === layout
+      ? table
+      : await setProperties(lake, silverTable(name), { [sourceProperty]: layout });
+  return declarePersonal(lake, described, Object.fromEntries(declared));
 };
 
 /** Applies changed `readers` and `personal` to the silver tables that exist, without waiting for new rows. @throws TableOwnerError */

@@ -22,6 +22,8 @@ const tableSchema = z.strictObject({
   expiresAfter: z.string().optional(),
   /** Never erased by `lastro erase`, which reports it. */
   kept: columns,
+  /** Those of the `kept` columns that are free text, and so are searched for names and e-mail addresses too. */
+  text: columns,
   /** Cannot hold personal data: ids, states, hashes. */
   plain: columns,
   /** A SQL condition for rows that must not be redacted yet. */

@@ -55,7 +55,8 @@ export const searchDatabase = async (db: Db, person: Person): Promise<DatabaseFi
     );
     if (columns.length === 0) continue;
     const counts = columns.map(({ column, treatment }) => {
-      const isRecord = treatment === 'erased' || treatment === 'kept' || declared.order !== undefined;
+      const isKeptRecord = treatment === 'kept' && !declared.text.includes(column);
+      const isRecord = treatment === 'erased' || isKeptRecord || declared.order !== undefined;
       return `count(*) FILTER (WHERE ${mentionSql(column, isRecord ? { ...person, aliases: [] } : person)})`;
     });
     const { rows } = await db.query<{ counts: number[] }>(

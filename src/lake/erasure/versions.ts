@@ -1,0 +1,290 @@
+import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { cpfPattern } from '../../shared/cpf-mentions.ts';
+import { declaredSource, type SourceLayout } from '../iceberg/governance.ts';
+import { currentSchema, defaultSortOrder } from '../iceberg/metadata.ts';
+import { planFiles } from '../iceberg/scan/scan.ts';
+import type { Table } from '../iceberg/table.ts';
+import { loadTable } from '../iceberg/tables.ts';
+import { type GovernedTable, rowHash } from '../policies/decide.ts';
+import { scanPlan } from '../scan.ts';
+import { type ErasureDeps, eraseTable, type TableOutcome, type TableRule } from './erase-table.ts';
+import { erasedVersionsSql } from './history.ts';
+import { anyOf, filesWith, mentionSql } from './mentions.ts';
+import { memberSql } from './raw-rows.ts';
+import { editResponse, type Response, responsesIn, textAt } from './responses.ts';
+import {
+  anonymised,
+  deleteRule,
+  type ErasureRequest,
+  failingRows,
+  type Subject,
+  subjectRule,
+} from './rules.ts';
+
+// A version of a row may have the person's name, but no CPF. Only its key ties it to the person, so these versions are
+// erased first: while the rows with the CPF exist, an interrupted erasure finds them again.
+
+/** What the rows with the CPF say about one key: the person's other values, and when the last one was seen (in ms). */
+type Trace = { readonly key: string; readonly values: readonly string[]; readonly last: number };
+
+/** SQL for the text of a silver column in some table's row, and for the time of that row. */
+type Shape = { readonly text: (column: string) => string; readonly at: string };
+
+type Search = {
+  readonly deps: ErasureDeps;
+  readonly request: ErasureRequest & { readonly dryRun: boolean };
+  readonly key: readonly string[];
+  readonly subjects: readonly Subject[];
+  readonly source: SourceLayout;
+};
+
+const othersOf = ({ column, own }: Subject): string[] =>
+  [...new Set(own)].filter((each) => each !== column && each !== rowHash);
+
+const isSole = ({ subjects }: Search): boolean => subjects.length === 1 && subjects[0]?.erase === 'delete';
+
+const keySql = ({ key }: Search, { text }: Shape): string =>
+  `to_json([${key.map(text)}]::VARCHAR[])::VARCHAR`;
+
+const valuesSql = (subject: Subject, { text }: Shape): string =>
+  `list_filter([${othersOf(subject).map(text)}]::VARCHAR[], lambda v: v NOT IN ('', '${anonymised}'))`;
+
+/** A SQL condition: the row has no document for the subject, and is a version of the person's. See `isVersion`. */
+const versionSql = (search: Search, subject: Subject, shape: Shape, traces: readonly Trace[]): string => {
+  if (traces.length === 0) return 'false';
+  const values = valuesSql(subject, shape);
+  const listed = traces.map(
+    ({ key, values: own, last }) => `(${quoteText(key)}, [${own.map(quoteText)}]::VARCHAR[], ${last})`,
+  );
+  return `(NOT coalesce(regexp_matches(${shape.text(subject.column)}, '[1-9]'), false) AND EXISTS (
+    FROM (VALUES ${listed}) traces (__key, __values, __last) WHERE __key = ${keySql(search, shape)} AND
+      CASE WHEN len(${values}) > 0 THEN epoch_ms(${shape.at}) <= __last OR list_has_all(__values, ${values})
+      ELSE ${isSole(search)} AND epoch_ms(${shape.at}) < __last END))`;
+};
+
+/**
+ * Whether a record with the key of a trace, and without a document, is the person's. An earlier one is, unless it may be
+ * about another subject alone. A later one is only if it has nothing but their values: the key may have passed on.
+ */
+const isVersion = (search: Search, { values, last }: Trace, own: readonly string[], at: number): boolean =>
+  own.length > 0 ? at <= last || own.every((value) => values.includes(value)) : isSole(search) && at < last;
+
+const tracesIn = async (
+  search: Search,
+  table: Table,
+  subject: Subject,
+  shape: Shape,
+  condition: string,
+): Promise<Trace[]> => {
+  const { deps } = search;
+  const plan = await planFiles(deps.lake, table);
+  const files = await filesWith(deps, plan, condition);
+  if (files.length === 0) return [];
+  using rows = await scanPlan(deps, { ...plan, files });
+  const found = await allRows(
+    deps.session.connection,
+    `SELECT to_json({key: ${keySql(search, shape)}, "values": list_distinct(flatten(list(${valuesSql(subject, shape)}))),
+       "last": max(epoch_ms(${shape.at}))})::VARCHAR AS trace
+     FROM ${rows.relation} WHERE ${condition} GROUP BY ${keySql(search, shape)}`,
+  );
+  return found.map(({ trace }) => JSON.parse(String(trace)) as Trace);
+};
+
+const columnShape = ({ metadata }: Table): Shape => {
+  const names = new Set(currentSchema(metadata).fields.map(({ name }) => name.toLowerCase()));
+  return {
+    text: (column) => (names.has(column) ? `${quoteName(column)}::VARCHAR` : 'NULL::VARCHAR'),
+    at: 'valido_desde',
+  };
+};
+
+const pathOf = ({ source, subjects }: Search, column: string): string =>
+  subjects.find((each) => each.column === column && each.field.toLowerCase() !== column)?.field ??
+  source.fields?.[column] ??
+  column;
+
+const jsonShape = (
+  json: string,
+  at: string,
+  path: (column: string) => string = (column) => column,
+): Shape => ({
+  text: (column) =>
+    `coalesce(${memberSql(json, [path(column)])}, ${memberSql(json, path(column).split('.'))})`,
+  at,
+});
+
+const eventShape = (search: Search): Shape => ({
+  text: (column) => {
+    const [first, ...rest] = pathOf(search, column).split('.');
+    return first === 'documento' ? memberSql(first, rest) : first === 'chave' ? first : 'NULL::VARCHAR';
+  },
+  at: 'lido_em',
+});
+
+/** The key and a subject's values in a record of a response. Undefined if the record has no key. */
+const readRecord = (search: Search, subject: Subject, record: unknown, { slice }: Response) => {
+  const text = (column: string): string | null => {
+    const name = search.source.slices?.[column];
+    return name === undefined ? textAt(record, pathOf(search, column)) : textAt(slice, name);
+  };
+  const key = search.key.map(text);
+  if (key.includes(null)) return undefined;
+  const values = othersOf(subject).flatMap((column) => text(column) || []);
+  return { key: JSON.stringify(key), document: text(subject.column) ?? '', values };
+};
+
+/** The traces of each subject in a pipeline's responses, in the source's own spelling. */
+const tracesInResponses = async (search: Search, bronze: Table): Promise<Trace[][]> => {
+  const { deps, request, subjects, source } = search;
+  const pattern = new RegExp(cpfPattern(request.cpf));
+  const traces = subjects.map(() => new Map<string, Trace>());
+  const plan = await planFiles(deps.lake, bronze);
+  const condition = anyOf(
+    plan.schema.fields.filter(({ name }) => name === 'corpo').map((field) => mentionSql(field, request.cpf)),
+  );
+  for (const file of await filesWith(deps, plan, condition)) {
+    using rows = await scanPlan(deps, { ...plan, files: [file] });
+    for await (const response of responsesIn(deps.session, rows.relation, condition))
+      editResponse(response.body, source.records, (record) => {
+        for (const [at, subject] of subjects.entries()) {
+          const read = readRecord(search, subject, record, response);
+          if (!read || !pattern.test(read.document)) continue;
+          const { values = [], last = 0 } = traces[at]?.get(read.key) ?? {};
+          const merged = [...new Set([...values, ...read.values])];
+          traces[at]?.set(read.key, { key: read.key, values: merged, last: Math.max(last, response.at) });
+        }
+        return false;
+      });
+  }
+  return traces.map((each) => [...each.values()]);
+};
+
+const versionsRule = (condition: string): TableRule => ({ ...deleteRule(condition), finds: condition });
+
+const responseVersionsRule = (search: Search, traces: readonly Trace[][]): TableRule => {
+  // Only bodies with a key's text are parsed. JSON may escape any but the plainest characters.
+  const candidates = traces.flat().map(({ key }) => {
+    const texts = (JSON.parse(key) as string[]).flatMap((part) => part.match(/[A-Za-z0-9]+/)?.[0] ?? []);
+    return `(${[...texts.map((text) => `contains(fatia || corpo::VARCHAR, '${text}')`), 'true'].join(' AND ')})`;
+  });
+  const byKey = traces.map((each) => new Map(each.map((trace) => [trace.key, trace])));
+  const edit = (response: Response) => {
+    const body = editResponse(response.body, search.source.records, (record) =>
+      search.subjects.some((subject, at) => {
+        const read = readRecord(search, subject, record, response);
+        const trace = read && !/[1-9]/.test(read.document) && byKey[at]?.get(read.key);
+        return Boolean(trace && isVersion(search, trace, read.values, response.at));
+      }),
+    );
+    return body === undefined ? undefined : { body };
+  };
+  return { ...versionsRule(anyOf(candidates)), edit };
+};
+
+/** The rules for the versions in a silver table's raw copies, with bronze last: the others are found through it. */
+const rawRules = async (
+  search: Search,
+  name: string,
+  tables: ReadonlyMap<string, GovernedTable>,
+  typed: readonly Trace[][],
+): Promise<[string, TableRule][]> => {
+  const { subjects, source, request } = search;
+  const pipeline = name.slice('silver.'.length);
+  const versions = (shape: Shape, traces: readonly Trace[][]): string =>
+    anyOf(subjects.map((subject, at) => versionSql(search, subject, shape, traces[at] ?? [])));
+  const changes = ['antes', 'depois'].map((side) => versions(jsonShape(side, 'observado_em'), typed));
+  const failing = versions(jsonShape('linha', 'verificado_em'), typed);
+  const rules: [string, TableRule][] = [
+    [`mudancas.${pipeline}`, versionsRule(anyOf(changes))],
+    [failingRows, versionsRule(`(tabela = ${quoteText(name)} AND ${failing})`)],
+  ];
+  const bronze = tables.get(`bronze.${source.stream ?? pipeline}`);
+  if (!bronze) return rules;
+  const table = await loadTable(search.deps.lake, bronze.name);
+  const isStream = currentSchema(table.metadata).fields.every((field) => field.name !== 'corpo');
+  const events = eventShape(search);
+  const raw: Trace[][] = isStream ? [] : await tracesInResponses(search, table);
+  for (const subject of isStream ? subjects : []) {
+    const isPersons = `coalesce(regexp_matches(${events.text(subject.column)}, ${quoteText(cpfPattern(request.cpf))}), false)`;
+    raw.push(await tracesIn(search, table, subject, events, isPersons));
+  }
+  const rejected = jsonShape('registro', 'visto_em', (column) => pathOf(search, column));
+  return [
+    ...rules,
+    [`${name}_quarentena`, versionsRule(versions(rejected, raw))],
+    [
+      bronze.name,
+      isStream
+        ? versionsRule(`(documento IS NOT NULL AND ${versions(events, raw)})`)
+        : responseVersionsRule(search, raw),
+    ],
+  ];
+};
+
+/**
+ * Erases the versions without a CPF of the rows that `rule` erases from a silver table: in that table and its history
+ * and, if neither keeps the person, in its raw copies. Yields each table's outcome after its commit.
+ */
+export async function* eraseVersions(
+  deps: ErasureDeps,
+  request: Search['request'] & { readonly keepsRaw: boolean },
+  tables: ReadonlyMap<string, GovernedTable>,
+  { name, subjects, rule }: { name: string; subjects: readonly Subject[]; rule: TableRule },
+): AsyncGenerator<[GovernedTable, TableOutcome]> {
+  const [current, history] = [tables.get(name), tables.get(`${name}_historico`)];
+  if (!current || !history || !name.startsWith('silver.')) return;
+  const { metadata } = current.table;
+  // Silver is sorted by its key.
+  const ids = defaultSortOrder(metadata).fields.map((field) => field['source-id']);
+  const key = currentSchema(metadata).fields.flatMap((field) =>
+    ids.includes(field.id) ? [field.name.toLowerCase()] : [],
+  );
+  const dryRun = { ...request, dryRun: true };
+  const released = await erasedVersionsSql(deps, current.table, rule);
+  const ruleOf = (
+    { policy, table }: GovernedTable,
+    of: Parameters<typeof subjectRule>[0],
+    isReleased: string,
+  ) => subjectRule(of, policy, currentSchema(table.metadata), request, isReleased);
+  const sides = [
+    [history, ruleOf(history, subjects, released)],
+    [current, rule],
+  ] as const;
+  const search = { deps, request, key, subjects, source: declaredSource(metadata.properties) };
+  const traces: Trace[][] = subjects.map(() => []);
+  let isClear = !request.keepsRaw;
+  for (const [{ table }, own] of key.length > 0 ? sides : []) {
+    const shape = columnShape(table);
+    for (const [at, subject] of subjects.entries()) {
+      const field = currentSchema(table.metadata).fields.find(
+        (one) => one.name.toLowerCase() === subject.column,
+      );
+      if (!field) continue;
+      const condition = `(${own.erasable} AND ${mentionSql(field, request.cpf)})`;
+      traces[at]?.push(...(await tracesIn(search, table, subject, shape, condition)));
+    }
+  }
+  if (traces.flat().length === 0) return;
+  const typed = [history, current].map((side): [string, TableRule] => {
+    const matched = subjects.map((subject, at) => ({
+      ...subject,
+      matches: versionSql(search, subject, columnShape(side.table), traces[at] ?? []),
+    }));
+    return [
+      side.name,
+      { ...ruleOf(side, matched, 'true'), finds: anyOf(matched.map(({ matches }) => matches)) },
+    ];
+  });
+  for (const [each, own] of [...sides.map(([side, own]) => [side.name, own] as const), ...typed])
+    isClear &&= (await eraseTable(deps, each, own, dryRun)).left.length === 0;
+  for (const [each, versions] of [
+    ...(isClear ? await rawRules(search, name, tables, traces) : []),
+    ...typed,
+  ]) {
+    const table = tables.get(each);
+    if (!table) continue;
+    const outcome = await eraseTable(deps, each, versions, request);
+    // The search in responses also finds bodies that only have the key's text.
+    yield [table, versions.edit ? { ...outcome, left: [] } : outcome];
+  }
+}
