@@ -8,6 +8,7 @@ import { register as loadCommands } from '../src/load/cli.ts';
 import { scoreBatch } from '../src/models/batch/score-batch.ts';
 import { defineModel } from '../src/models/definition/define.ts';
 import { openLakeReading } from '../src/models/dependencies.ts';
+import { cpfDigitSql } from '../src/models/features/key-sql.ts';
 import { trainModel } from '../src/models/training/train.ts';
 import { promote } from '../src/models/versions/roles.ts';
 import { parseConfig } from '../src/platform/config.ts';
@@ -23,12 +24,10 @@ import { machine, quantile } from './machine.ts';
 const { values } = parseArgs({ options: { customers: { type: 'string', default: '1000000' } } });
 const customers = Number(values.customers);
 
-// The check digits play no part in the join, so only the customers that are asked for over HTTP get valid ones.
 const asked = Array.from({ length: 500 }, (_, at) => Math.floor(((at + 0.5) * customers) / 500));
-const cpf = `coalesce(valido, lpad((1000000 + i)::VARCHAR, 9, '0') || '00')`;
-const valid = `(VALUES ${asked.map((at) => `(${at}, '${cpfOf(1_000_000 + at)}')`).join(', ')}) v (i, valido)`;
+const cpf = `lpad((dez * 10 + ${cpfDigitSql('dez', 10)})::VARCHAR, 11, '0')`;
 const rows = (each: number): string =>
-  `range(${customers}) c (i) LEFT JOIN ${valid} USING (i), range(${each}) r (n)`;
+  `(SELECT i, (1000000 + i) * 10 + ${cpfDigitSql('(1000000 + i)', 9)} AS dez FROM range(${customers}) c (i)), range(${each}) r (n)`;
 const tables = {
   clientes: `SELECT i AS id, ${cpf} AS cpf, current_date - 100 AS dia,
     hash(i, 9) % 1000 < 300 - hash(i, 1) % 600 / 3 + 60 * (hash(i, 2) % 3) - hash(i, 3) % 100 AS mau FROM ${rows(1)}`,

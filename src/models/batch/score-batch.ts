@@ -13,7 +13,7 @@ import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts'
 import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { maxReasons, minReasonPoints } from '../decisions/reasons.ts';
 import { referralSql } from '../decisions/referral.ts';
-import { addFeatures } from '../features/add-features.ts';
+import { addFeatures, lacksKey } from '../features/add-features.ts';
 import { featureNames } from '../features/declaration.ts';
 import { doubleSql, pointsSql, unknownSql, valueSql } from '../scorecard/score-sql.ts';
 import type { Artefact } from '../training/artefact.ts';
@@ -94,11 +94,11 @@ const scoredSql = ({ card, onnx }: Artefact, score: string): string => {
   return `(SELECT *, ${total} AS _pontos, nullif(concat_ws(',', ${reasons.join(', ')}), '') AS _motivos FROM ${relation})`;
 };
 
-const unknownNamesSql = ({ card }: Artefact): string => {
+const unknownNamesSql = ({ card, customer = '' }: Artefact): string => {
   const names = card.characteristics.map(
     (each) => `CASE WHEN ${unknownSql(each)} THEN ${quoteText(each.variable)} END`,
   );
-  return `nullif(concat_ws(',', ${names.join(', ')}), '')`;
+  return `nullif(concat_ws(',', CASE WHEN ${lacksKey} THEN ${quoteText(customer)} END, ${names.join(', ')}), '')`;
 };
 
 /**
@@ -187,6 +187,7 @@ const gatherRows = async (
   const values = characteristics.map(
     ({ variable, kind }) => `${valueSql(variable, kind)} AS ${quoteName(variable)}`,
   );
+  values.push(`${artefact.customer === undefined ? 'false' : lacksKey} AS ${lacksKey}`);
   const { connection } = deps.session;
   await connection.run(
     `CREATE OR REPLACE TABLE ${people} AS SELECT ${quoteName(key)}::VARCHAR AS _chave, ${values.join(', ')} FROM ${source.relation}`,
@@ -226,11 +227,10 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
       const { score, card } = await scoresOf(deps, artefact);
       const spelled = { ...artefact, card };
       await session.connection.run(`CREATE OR REPLACE TABLE pontuadas AS
-      SELECT _chave AS proposta_id, ${evidence.join('')} ${quoteText(areaId)} AS area_id, ${quoteText(model)} AS modelo, ${number} AS versao,
-        TIMESTAMPTZ ${quoteText(at.toISOString())} AS pontuado_em, _pontos::INT AS pontuacao,
+      SELECT _chave AS proposta_id, ${evidence.join('')} _pontos::INT AS pontuacao,
         1 / (1 + exp(-${doubleSql(calibration.intercept)} - ${doubleSql(calibration.slope)} * _pontos)) AS probabilidade,
-        ${approve.from} AS corte, _motivos AS motivos, ${unknownNamesSql(spelled)} AS desconhecidas,
-        CASE WHEN ${referralSql(spelled)} THEN 'encaminhada' WHEN _pontos >= ${approve.from} THEN 'aprovada' ELSE 'recusada' END AS decisao
+        _motivos AS motivos, ${unknownNamesSql(spelled)} AS desconhecidas,
+        CASE WHEN ${lacksKey} OR ${referralSql(spelled)} THEN 'encaminhada' WHEN _pontos >= ${approve.from} THEN 'aprovada' ELSE 'recusada' END AS decisao
       FROM ${scoredSql(spelled, score)}`);
       const [row] = await allRows(
         session.connection,
@@ -243,7 +243,12 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
         referred: Number(row?.['encaminhadas']),
       };
       const table = await openOutput(deps, name, artefact);
-      const files = await writeDataFiles(deps, table, 'pontuadas');
+      const files = await writeDataFiles(
+        deps,
+        table,
+        `(SELECT *, ${quoteText(areaId)} AS area_id, ${quoteText(model)} AS modelo, ${number} AS versao,
+          TIMESTAMPTZ ${quoteText(at.toISOString())} AS pontuado_em, ${approve.from} AS corte FROM pontuadas)`,
+      );
       await commit(
         deps,
         { fence: run.fence, runId: run.runId },

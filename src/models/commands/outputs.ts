@@ -51,6 +51,9 @@ export const scoreCommand = async (
     throw new ExpectedError(
       `--at: expected an instant such as 2026-12-01T09:00:00-03:00, found ${JSON.stringify(at)}`,
     );
+  // The windows of a later instant would lack the rows that have yet to arrive, and read as no arrears.
+  if (at !== undefined && Date.parse(at) > Date.now())
+    throw new ExpectedError(`--at: ${at} is in the future; omit it to score as of now`);
   await withOpened(openModelDeps(context), async (deps) => {
     const number = named ?? (await currentRoles(deps.pool, name)).champion;
     if (number === undefined) throw new NoChampionError(name);

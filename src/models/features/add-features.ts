@@ -9,7 +9,8 @@ import {
   readQuery,
 } from '../training/queries.ts';
 import { type Features, featureNames } from './declaration.ts';
-import { type FeatureSource, instantSql, joinFeatures, keySql, requireTypes, sourceSql } from './join-sql.ts';
+import { type FeatureSource, instantSql, joinFeatures, requireTypes, sourceSql } from './join-sql.ts';
+import { isValidKeySql, keySql } from './key-sql.ts';
 
 /** Decisions show features to the model's area, so they are read with that area's rights. The key only finds rows. */
 export const sourceQuery = (features: Features, area: string): Omit<Query, 'part'> => ({
@@ -38,9 +39,29 @@ export type FeatureUse = {
   readonly features: readonly Features[];
 };
 
+/** The column that marks the rows without a valid key. */
+export const lacksKey = '_sem_chave';
+
+/** A larger share of invalid keys points to a wrong column or `keyType`, and would distort the missing-value bins. */
+const maxInvalidShare = 0.05;
+
+const requireMostKeys = async ({ session }: QueryDeps, customer: string, keyType = 'cpf'): Promise<void> => {
+  const [row] = await allRows(
+    session.connection,
+    `SELECT count(*) AS linhas, count(*) FILTER (${lacksKey}) AS invalidas, min(proposta_id) FILTER (${lacksKey}) AS exemplo FROM clientes`,
+  );
+  if (Number(row?.['invalidas']) <= maxInvalidShare * Number(row?.['linhas'])) return;
+  throw new ExpectedError(
+    `applications: ${customer} is empty or is no valid ${keyType} in ${row?.['invalidas']} of ${row?.['linhas']} rows, such as proposta_id ${row?.['exemplo']}. ` +
+      'Correct them, exclude them by another column, or change `keyType`.',
+    1,
+  );
+};
+
 /**
  * Replaces the customer's key of each row with their features, as known `at` an instant, or else at its `data_proposta`.
- * @throws ExpectedError a row has no usable key or date
+ * A row without a valid key gets no values, and `lacksKey` is true.
+ * @throws ExpectedError the key or the date has a wrong type, or too many applications have no valid key
  */
 export const addFeatures = async (
   deps: QueryDeps,
@@ -64,21 +85,18 @@ export const addFeatures = async (
       `expected ${customer} to be text or a whole number, found ${columns.get(customer)}; cast it`,
     );
   const replaced = [customer, ...featureNames(features).filter((name) => columns.has(name))];
+  const [keyed = {}] = features;
   await session.connection.run(
-    `CREATE OR REPLACE TABLE clientes AS SELECT * EXCLUDE (${replaced.map(quoteName).join(', ')}),
-       ${keySql(quoteName(customer), features[0] ?? {})} AS _cliente${at ? '' : `, ${instantSql('data_proposta', type)} AS _instante`}
-     FROM ${relation}`,
+    `CREATE OR REPLACE TABLE clientes AS SELECT *, NOT ${isValidKeySql('_cliente', keyed)} AS ${lacksKey} FROM (
+       SELECT * EXCLUDE (${replaced.map(quoteName).join(', ')}),
+         ${keySql(quoteName(customer), keyed)} AS _cliente${at ? '' : `, ${instantSql('data_proposta', type)} AS _instante`}
+       FROM ${relation})`,
   );
-  const [row] = await allRows(
-    session.connection,
-    'SELECT count(*) - count(_cliente) AS sem_chave FROM clientes',
-  );
-  if (Number(row?.['sem_chave']) > 0)
-    throw new ExpectedError(
-      `${customer} is empty or is no ${features[0]?.keyType ?? 'cpf'} in ${row?.['sem_chave']} rows; correct them or leave them out`,
-      1,
-    );
-  const joined = joinFeatures('clientes', sources, at);
+  if (!at) await requireMostKeys(deps, customer, features[0]?.keyType);
+  const values = featureNames(features)
+    .map(quoteName)
+    .map((name) => `CASE WHEN NOT ${lacksKey} THEN ${name} END AS ${name}`);
+  const joined = `(SELECT * REPLACE (${values.join(', ')}) FROM ${joinFeatures('clientes', sources, at)})`;
   if (at) return { relation: joined, columns: await columnsOf(session, joined) };
   // Training reads its applications several times.
   await session.connection.run(`CREATE OR REPLACE TABLE com_variaveis AS FROM ${joined}`);

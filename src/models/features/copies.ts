@@ -5,7 +5,8 @@ import type { Log } from '../../platform/log.ts';
 import { partFile, type QueryDeps } from '../training/queries.ts';
 import { readSource, sourceQuery } from './add-features.ts';
 import type { Features } from './declaration.ts';
-import { type FeatureSource, keySql } from './join-sql.ts';
+import type { FeatureSource } from './join-sql.ts';
+import { keySql } from './key-sql.ts';
 
 /** A feature table as it is now. `signature` changes with its rows, its columns and its policy. */
 export type TableState = {

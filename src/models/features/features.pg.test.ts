@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
 import { csvOf, seeded } from '../../../test/models/applicants.ts';
@@ -235,6 +237,70 @@ test.each([
   [{ values: { x: { aggregate: 'sum', days: 1 } } }, 'the `column` to sum'],
 ])('the definition %j is refused', (change, message) => {
   expect(() => defineFeatures({ ...bureau, ...change })).toThrow(message);
+});
+
+test('a batch refers the rows without a valid CPF, and refuses an instant in the future', async () => {
+  const { cpf } = customers[3];
+  const keys = [cpf, `${cpf.slice(0, 10)}${(Number(cpf[10]) + 1) % 10}`, '11111111111', 'n/d', ''];
+  await desk.load('c.lote', csvOf(keys.map((each, id) => ({ id, cpf: each }))), '--personal', 'cpf');
+  const score = (at) =>
+    desk.model('score', 'pf', '--from', 'c.lote', '--key', 'id', '--table', 'c.notas', '--at', at);
+  expect(await score(iso(instants[0]))).toMatchObject({ rows: 5 });
+  const sql = `SELECT decisao, valor_atrasos, desconhecidas LIKE 'cpf%' FROM c.notas WHERE proposta_id > '0'`;
+  expect((await Array.fromAsync(deps.engine.query(sql))).flatMap(({ rows }) => rows)).toEqual(
+    Array(4).fill(['encaminhada', null, true]),
+  );
+  await expect(score('2999-01-01T00:00:00Z')).rejects.toThrow('is in the future');
+});
+
+test('training gives no features to a few applications without a CPF, and refuses many', async () => {
+  const without = (count) =>
+    trainingRows({
+      ...model,
+      applications: model.applications.replace('cpf,', `CASE WHEN id >= ${count} THEN cpf END AS cpf,`),
+    });
+  expect((await without(1))[0]).toMatchObject({ nota: null, atrasos: null });
+  await expect(without(500)).rejects.toThrow('in 500 of 2400 rows, such as proposta_id 0');
+});
+
+test('a `where` value of another type than its column is refused', async () => {
+  const atrasos = { aggregate: 'count', days: 7, where: { valor: 'alto' } };
+  await expect(
+    trainingRows({ ...model, features: [bureau, { ...events, values: { ...events.values, atrasos } }] }),
+  ).rejects.toThrow('expected valor to be comparable with "alto"');
+});
+
+test('the gate objects to a feature that matches no row or reads a protected column, and the report defines them', async () => {
+  await desk.load(
+    'c.cadastro',
+    csvOf(
+      customers.map(({ id, cpf, mau }) => ({ cpf, desde: '2025-01-20', sexo: id % 3 === 0 || mau ? 1 : 0 })),
+    ),
+    '--readers',
+    'areas:CRD01',
+  );
+  await desk.define({
+    ...model,
+    name: 'falho',
+    features: [
+      { ...events, values: { atrasos: { aggregate: 'count', days: 7, where: { tipo: 'ATRASO' } } } },
+      {
+        table: 'c.cadastro',
+        key: 'cpf',
+        knownAt: 'desde',
+        maxAgeDays: 90,
+        values: { perfil: { latest: 'sexo' } },
+      },
+    ],
+    variables: { atrasos: variable, perfil: variable },
+  });
+  const objections = (await desk.model('train', 'falho')).objections.join('; ');
+  expect(objections).toContain('atrasos has the same value in every row');
+  expect(objections).toContain('perfil looks like a protected attribute');
+  const { file } = await desk.model('report', 'falho', '--output', join(desk.home, 'r.html'));
+  expect(await readFile(file, 'utf8')).toMatch(
+    /tem o mesmo valor.*Último valor de sexo.*c\.cadastro.*desde/s,
+  );
 });
 
 describe('personal data', () => {

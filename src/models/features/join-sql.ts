@@ -2,6 +2,7 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { type Features, type FeatureValue, valueColumns } from './declaration.ts';
+import { keySql } from './key-sql.ts';
 
 /** A table's rows as `sourceSql` selects them, with the types of those columns. */
 export type FeatureSource = {
@@ -11,16 +12,6 @@ export type FeatureSource = {
 };
 
 const zone = "'America/Sao_Paulo'";
-
-/** A customer's key in the form that is joined on; null if the text cannot be one. */
-export const keySql = (sql: string, { keyType = 'cpf' }: Pick<Features, 'keyType'>): string => {
-  const text = `CAST(${sql} AS VARCHAR)`;
-  if (keyType === 'id') return `nullif(trim(${text}), '')`;
-  const stripped = [...'.-/ '].reduce((inner, mark) => `replace(${inner}, '${mark}', '')`, text);
-  // Each `replace` copies the text, and most keys have no punctuation.
-  const plain = `CASE WHEN ${[...'.-/ '].map((mark) => `contains(${text}, '${mark}')`).join(' OR ')} THEN ${stripped} ELSE ${text} END`;
-  return keyType === 'cpf' ? `TRY_CAST(${plain} AS BIGINT)` : `nullif(ltrim(upper(${plain}), '0'), '')`;
-};
 
 /** The query over the lake for a table's features: `_cliente`, `_conhecido`, `_evento` and the columns that values read. */
 export const sourceSql = (features: Features): string => {
@@ -36,6 +27,8 @@ export const sourceSql = (features: Features): string => {
   return `SELECT ${columns.join(', ')} FROM ${table.split('.').map(quoteName).join('.')}`;
 };
 
+const numeric = /INT|DOUBLE|FLOAT|DECIMAL/;
+const textual = /^(VARCHAR|UUID|DATE)$/;
 const withZone = 'TIMESTAMP WITH TIME ZONE';
 
 /** @throws ExpectedError a column has a type that its use does not allow */
@@ -57,7 +50,12 @@ export const requireTypes = ({ features, columns }: FeatureSource): void => {
   expect(eventAt, columns.get('_evento'), /^(DATE|TIMESTAMP)/, 'a date or a timestamp');
   for (const { aggregate, column } of Object.values(values))
     if (column !== undefined && aggregate !== 'count')
-      expect(column, columns.get(column), /INT|DOUBLE|FLOAT|DECIMAL/, 'a number');
+      expect(column, columns.get(column), numeric, 'a number');
+  for (const [name, listed] of Object.values(values).flatMap(({ where = {} }) => Object.entries(where)))
+    for (const each of [listed].flat()) {
+      const pattern = typeof each === 'number' ? numeric : typeof each === 'string' ? textual : /^BOOLEAN$/;
+      expect(name, columns.get(name), pattern, `comparable with ${JSON.stringify(each)}`);
+    }
 };
 
 /** The instant of an application. A date means the start of that day, and a time without a zone is São Paulo's. */

@@ -9,7 +9,8 @@ import { modelGuard, type QueryDeps } from '../training/queries.ts';
 import { sourceQuery } from './add-features.ts';
 import { openCopies, type TableState } from './copies.ts';
 import { type Features, featureNames } from './declaration.ts';
-import { joinFeatures, keySql } from './join-sql.ts';
+import { joinFeatures } from './join-sql.ts';
+import { keySql } from './key-sql.ts';
 
 type Version = Pick<Artefact, 'area' | 'card' | 'features'>;
 

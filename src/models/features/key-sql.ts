@@ -1,0 +1,36 @@
+import type { Features } from './declaration.ts';
+
+type Keyed = Pick<Features, 'keyType'>;
+
+/** What `plainDocument` removes, in DuckDB's syntax. */
+const punctuation = String.raw`[\s\p{Z}./\x{2010}-\x{2015}\x{200b}\x{feff}-]`;
+
+/** A customer's key in the form that is joined on; null if the text cannot be one. */
+export const keySql = (sql: string, { keyType = 'cpf' }: Keyed): string => {
+  const text = `CAST(${sql} AS VARCHAR)`;
+  if (keyType === 'id') return `nullif(trim(${text}), '')`;
+  const plain = `regexp_replace(${text}, '${punctuation}', '', 'g')`;
+  if (keyType === 'cnpj') return `nullif(ltrim(upper(${plain}), '0'), '')`;
+  // The usual spellings are read without the regular expression, which costs more than the scan.
+  const usual = `CASE WHEN contains(${text}, '.') THEN replace(replace(${text}, '.', ''), '-', '') ELSE ${text} END`;
+  return `coalesce(TRY_CAST(${usual} AS BIGINT), TRY_CAST(${plain} AS BIGINT))`;
+};
+
+const checkDigitSql = (length: number, term: (fromRight: number) => string): string =>
+  `((${Array.from({ length }, (_, at) => term(at)).join(' + ')}) * 10 % 11 % 10)`;
+
+/** The check digit that follows the first `length` digits of a CPF, given as a number. */
+export const cpfDigitSql = (digits: string, length: 9 | 10): string =>
+  checkDigitSql(length, (at) => `${digits} // ${10 ** at} % 10 * ${at + 2}`);
+
+/** Whether a result of `keySql` is valid, as `readDocument` judges a request's key. Never null. */
+export const isValidKeySql = (key: string, { keyType = 'cpf' }: Keyed): string => {
+  if (keyType === 'id') return `(${key} IS NOT NULL)`;
+  if (keyType === 'cpf')
+    return `CASE WHEN ${key} BETWEEN 1 AND 99999999999 THEN ${key} % 11111111111 <> 0
+      AND ${cpfDigitSql(`(${key} // 100)`, 9)} = ${key} // 10 % 10 AND ${cpfDigitSql(`(${key} // 10)`, 10)} = ${key} % 10 ELSE false END`;
+  const character = (place: number): string => `(ascii(lpad(${key}, 14, '0')[${place}]) - 48)`;
+  const holds = (length: number): string =>
+    `${checkDigitSql(length, (at) => `${character(length - at)} * ${2 + (at % 8)}`)} = ${character(length + 1)}`;
+  return `coalesce(regexp_full_match(${key}, '[0-9A-Z]{1,14}') AND ${holds(12)} AND ${holds(13)}, false)`;
+};
