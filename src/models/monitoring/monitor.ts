@@ -28,9 +28,14 @@ export type MonitoringResult = {
   readonly retrain: string | null;
 };
 
+/** The reports as a SQL relation, without those that measured a champion which has since been replaced. */
+export const currentReports = `(SELECT * FROM model_reports m WHERE NOT EXISTS (
+  SELECT FROM model_roles r WHERE r.model = m.model AND role = 'champion' AND upper_inf(during) AND r.number <> m.number))`;
+
+/** The last result for the current champion; undefined if it has not been measured. */
 export const readMonitoringResult = async (db: Db, model: string): Promise<MonitoringResult | undefined> => {
   const { rows } = await db.query<MonitoringResult>(
-    'SELECT number, measured_at AS "measuredAt", report, retrain FROM model_reports WHERE model = $1',
+    `SELECT number, measured_at AS "measuredAt", report, retrain FROM ${currentReports} w WHERE model = $1`,
     [model],
   );
   return rows[0];

@@ -154,20 +154,21 @@ export class ObjectionsError extends ExpectedError {
 }
 
 /**
- * Returns the champion that preceded this version's first promotion, or undefined if there was none. Repeated
- * rollbacks therefore never return to a version that was rolled back.
+ * Returns the champion that a rollback of this version reinstates, or undefined if there is none. Champions form a
+ * stack, and a return to the previous one removes the top, so no rollback leads to a version that was rolled back.
  */
 export const formerChampion = async (
   db: Db,
   model: string,
   number: number | undefined,
 ): Promise<number | undefined> => {
-  const { rows } = await db.query<{ number: number }>(
-    `WITH champions AS (
-       SELECT number, min(lower(during)) AS since FROM model_roles WHERE model = $1 AND role = 'champion' GROUP BY number
-     )
-     SELECT number FROM champions WHERE since < (SELECT since FROM champions WHERE number = $2) ORDER BY since DESC LIMIT 1`,
-    [model, number],
-  );
-  return rows[0]?.number;
+  const stack: number[] = [];
+  let former: number | undefined;
+  for (const each of (await roleHistory(db, model)).toReversed()) {
+    if (each.role !== 'champion') continue;
+    if (stack.at(-2) === each.number) stack.pop();
+    else if (stack.at(-1) !== each.number) stack.push(each.number);
+    if (each.number === number) former = stack.at(-2);
+  }
+  return former;
 };
