@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CreditModel } from '../../src/client/openapi.ts';
-import { gate, type Trial } from '../../src/models/gate/gate.ts';
-import type { Comparison } from '../../src/models/scorecard/compare.ts';
 import { ks, lineOf, modelWords, monthName, newest } from '../src/pages/models/model-figures.ts';
-import { objectionWords } from '../src/pages/models/objections.ts';
 
 type Month = CreditModel['figures'][number];
 
@@ -46,26 +43,5 @@ describe('credit model status text', () => {
       tone: 'bad',
       title: 'O modelo separa bons e maus pagadores pior do que devia',
     });
-  });
-
-  it('translates every objection of the promotion gate', () => {
-    const evaluation = {
-      bad: 1,
-      blind: true,
-      unexplained: ['uso'],
-      recent: { real: 90, expected: 10, error: 1 },
-    } as unknown as Trial['evaluation'];
-    const againstChampion = { difference: 0, error: 1, auc: [0.7, 0.7] } as unknown as Comparison;
-    const objections = [againstChampion, undefined].flatMap((one) =>
-      gate({ evaluation, againstChampion: one }),
-    );
-    expect(objections.filter((one) => objectionWords(one) === one)).toEqual([]);
-  });
-
-  it('translates a known objection and leaves an unknown one unchanged', () => {
-    expect(objectionWords('it saw 12 bad outcomes; expected 100 or more')).toBe(
-      'Aprendeu com 12 inadimplentes; são precisos 100.',
-    );
-    expect(objectionWords('something new')).toBe('something new');
   });
 });

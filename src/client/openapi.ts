@@ -2402,6 +2402,7 @@ export type CreditModelVersions = {
     asOf: string;
     role: 'champion' | 'challenger' | null;
     objections: string[];
+    objectionWords: string[];
     evaluation: {
       people: number;
       bad: number;

@@ -3,7 +3,8 @@ import { mayUseArea, type Principal, visibleAreas } from '../platform/http/auth.
 import { Problem } from '../platform/http/problem.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { judge } from './gate/objections.ts';
-import { readMonitoringResult } from './monitoring/monitor.ts';
+import { objectionWords } from './gate/wording.ts';
+import { currentReports, readMonitoringResult } from './monitoring/monitor.ts';
 import { rate, reportSchema } from './monitoring/report.ts';
 import { pendingChanges } from './versions/approvals.ts';
 import { loadWithCutOff } from './versions/cut-off.ts';
@@ -152,6 +153,7 @@ export const versionsSchema = z
         objections: z
           .array(z.string())
           .describe('The gate’s objections to promoting it now, over the current champion.'),
+        objectionWords: z.array(z.string()).describe('The same objections in Portuguese.'),
         evaluation: z
           .looseObject({
             people: z.int(),
@@ -178,6 +180,7 @@ export const versionsSchema = z
             versionId: '0123456789abcdef'.repeat(4),
             role: 'champion' as const,
             objections: [],
+            objectionWords: [],
             trainedAt: '2026-08-01T12:00:00.000Z',
             trainedBy: 'lastro',
             asOf: '2026-08-01',
@@ -250,7 +253,7 @@ export const modelList = async (db: Db, principal: Principal): Promise<ModelList
        CASE WHEN w.report -> 'alerts' @> '[{"severity": "critical"}]' THEN 'critical'
          WHEN jsonb_array_length(w.report -> 'alerts') > 0 THEN 'warning' END AS severity
      FROM (SELECT DISTINCT ON (model) model, area_id FROM model_versions ORDER BY model, number DESC) v
-     LEFT JOIN model_reports w USING (model)
+     LEFT JOIN ${currentReports} w USING (model)
      WHERE $1::text[] IS NULL OR v.area_id = ANY ($1) ORDER BY v.model`,
     [visibleAreas(principal)],
   );
@@ -267,12 +270,15 @@ export const versionsView = async (
   const versions = await visibleVersions(db, principal, model);
   const held = (await roleHistory(db, model)).filter(({ to }) => to === null);
   const items: z.output<typeof versionsSchema>['items'] = [];
-  for (const version of versions)
+  for (const version of versions) {
+    const { objections } = await judge(db, version);
     items.push({
       ...version,
-      objections: (await judge(db, version)).objections,
+      objections,
+      objectionWords: objections.map(objectionWords),
       trainedAt: version.trainedAt.toISOString(),
       role: held.find((each) => each.number === version.number)?.role ?? null,
     });
+  }
   return { items };
 };

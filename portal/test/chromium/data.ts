@@ -58,7 +58,7 @@ export const dataTests = (): void => {
     await link('Proposta proposta-1').click();
     await page.getByText('Os atrasos foram contestados.').waitFor();
     expect(await inaccessible()).toEqual([]);
-    await page.getByLabel('Resposta à empresa').fill('Conferimos: os atrasos continuam em aberto.');
+    await page.getByLabel('Resposta ao cliente').fill('Conferimos: os atrasos continuam em aberto.');
     await button('Responder').click();
     await page.getByRole('heading', { name: 'Revista e mantida' }).waitFor();
 

@@ -90,7 +90,7 @@ describe('the variables of a version', () => {
       expect.stringMatching(/^dias_em_atraso_hoje predicts too well/),
     ]);
     await expect(desk.model('promote', 'vaza', '1', '--reason', 'x')).rejects.toThrow('predicts too well');
-    expect(await report('vaza', '1')).toMatch(/1\. Conclusão<\/h2>.{0,40}não atende/);
+    expect(await report('vaza', '1')).toMatch(/1\. Conclusão<\/h2>.{0,40}não atende.*prevê bem demais/);
     await desk.model('promote', 'vaza', '1', '--reason', 'Comitê', '--despite-objections');
     expect(await desk.text('show', 'vaza')).toMatch(/Comitê\)\n +overruled: dias_em_atraso_hoje/);
     expect(
@@ -252,4 +252,38 @@ test("a new version's days are São Paulo's", async () => {
     "SELECT counts -> 'months' -> 0 ->> 'name' AS month FROM model_validations WHERE model = 'noite'",
   );
   expect(rows).toEqual([{ month: '2025-01-01' }]);
+});
+
+describe('after a change of champion', () => {
+  const change = (...words) => desk.model(...words, '--reason', 'x');
+  const promote = (number) => change('promote', 'volta', String(number), '--despite-objections');
+  const rollback = async () => (await change('rollback', 'volta')).champion;
+  beforeAll(async () => {
+    for (const from of [501, 502, 503]) await givenVersion(desk.db, { model: 'volta', approve: { from } });
+  });
+
+  test('a rollback never returns to a version that was rolled back', async () => {
+    await promote(1);
+    await promote(2);
+    expect(await rollback()).toBe(1);
+    await promote(3);
+    expect(await rollback()).toBe(1);
+    await expect(rollback()).rejects.toThrow('no previous champion');
+    for (const number of [2, 3, 1]) await promote(number);
+    expect([await rollback(), await rollback()]).toEqual([3, 2]);
+  });
+
+  test('the former champion’s measurements are not shown as the new one’s', async () => {
+    await promote(2);
+    await desk.db.query(`INSERT INTO model_reports VALUES ('volta', 2, now(), '{"alerts": []}')`);
+    const as = await desk.token('CRD01', 'models:read');
+    const measured = async () =>
+      [
+        (await desk.call('GET', '/v1/models/volta', { as })).body,
+        (await desk.call('GET', '/v1/models', { as })).body.items.find(({ model }) => model === 'volta'),
+      ].map(({ measuredAt }) => measuredAt !== null);
+    expect(await measured()).toEqual([true, true]);
+    await promote(3);
+    expect(await measured()).toEqual([false, false]);
+  });
 });

@@ -1,5 +1,6 @@
 import { attributeOf } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import { type Features, featureNames, featuresFor, valueColumns } from '../features/declaration.ts';
 import { peopleOf } from '../scorecard/counts.ts';
 import type { Characteristic } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
@@ -16,10 +17,16 @@ const leakEvidence = ({ value, bins }: Characteristic): string | undefined => {
   return isCertain ? 'nearly everybody in one bin defaulted' : undefined;
 };
 
+/** Whether a variable's name, or that of a column that it is computed from, suggests a protected attribute. */
+const looksProtected = (variable: string, features: readonly Features[]): boolean =>
+  [variable, ...featuresFor(features, [variable]).flatMap(valueColumns)].some(
+    (name) => attributeOf(name.toLowerCase())?.kind === 'protected',
+  );
+
 /** Objections to what a version is made of: leaked, identifying, duplicated, protected, empty or unlabelled variables. */
 export const variableObjections = (
   { card, algorithm = 1 }: Artefact,
-  { variables }: Pick<ModelDeclaration, 'variables'>,
+  { variables, features = [] }: Pick<ModelDeclaration, 'variables' | 'features'>,
   { auc, diagnostics, candidates = [] }: Evaluation,
 ): string[] => {
   const objections: string[] = [];
@@ -34,7 +41,7 @@ export const variableObjections = (
       objections.push(
         `${variable} predicts too well (${leak}), as a column filled in after the default does: remove it, or give a \`justification\``,
       );
-    if (attributeOf(variable)?.kind === 'protected' && !(isJustified && declared.protected === false))
+    if (looksProtected(variable, features) && !(isJustified && declared.protected === false))
       objections.push(
         `${variable} looks like a protected attribute: set \`protected: true\`, or \`protected: false\` and a \`justification\``,
       );
@@ -51,6 +58,11 @@ export const variableObjections = (
   for (const { variable, excluded } of candidates)
     if (excluded === 'empty')
       objections.push(`${variable} is empty in every row: check the keys of its join, or remove it`);
+    // A count or a sum that matches no row is zero, not empty.
+    else if (excluded === 'constant' && featureNames(features).includes(variable))
+      objections.push(
+        `${variable} has the same value in every row: check its key, dates and \`where\`, or remove it`,
+      );
   const unlabelled = card.characteristics
     .map(({ variable }) => variable)
     .filter((name) => variables[name]?.reason === name);

@@ -1,4 +1,5 @@
 import type { Verdict } from '../gate/objections.ts';
+import { objectionWords } from '../gate/wording.ts';
 import { decimal, formatInteger, percent } from '../monitoring/wording.ts';
 import { probabilityOf } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
@@ -16,7 +17,7 @@ export const conclusion = (
   html`${
     objections.length === 0
       ? html`<p><b>A versão atende aos critérios automáticos de promoção.</b></p>`
-      : html`<p class="bad"><b>A versão não atende aos critérios automáticos de promoção:</b></p><ul lang="en">${objections.map((each) => html`<li>${each}</li>`)}</ul>`
+      : html`<p class="bad"><b>A versão não atende aos critérios automáticos de promoção:</b></p><ul class="bad">${objections.map((each) => html`<li>${objectionWords(each)}</li>`)}</ul>`
   }<ul>${[
     auc !== null &&
       `A AUC fora do treino é ${decimal(auc, 3)} ± ${decimal(aucError ?? 0, 3)}. A base tem ${formatInteger(people)} contratos maturados, ${formatInteger(bad)} deles inadimplentes.`,

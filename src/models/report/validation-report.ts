@@ -3,6 +3,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { judge } from '../gate/objections.ts';
+import { objectionWords } from '../gate/wording.ts';
 import { decimal, formatInteger, monthText, percent } from '../monitoring/wording.ts';
 import { probabilityOf } from '../scorecard/calibration.ts';
 import { peopleOf } from '../scorecard/counts.ts';
@@ -16,6 +17,7 @@ import { cutOffHistory, loadWithCutOff } from '../versions/cut-off.ts';
 import { roleHistory } from '../versions/roles.ts';
 import { readProvenance, type Version } from '../versions/versions.ts';
 import { championComparison, coefficients, conclusion, variableStability } from './conclusion.ts';
+import { featureTable } from './features.ts';
 import { type Content, Html, html, table } from './html.ts';
 import { calibration, discrimination, fairness, stability } from './performance-sections.ts';
 import { bar } from './plot.ts';
@@ -80,7 +82,7 @@ const data = (
     ['Snapshots', Object.entries(snapshots).map(([name, id]) => html`<code>${name}@${id}</code><br>`)],
     ['Propostas', html`<code>${declaration.applications}</code>`],
     ...(declaration.contracts ? [['Contratos', html`<code>${declaration.contracts}</code>`] as const] : []),
-  ])}`;
+  ])}${featureTable(artefact)}`;
 };
 
 const variables = ({ evaluation }: Version, { card }: Artefact, declaration: ModelDeclaration): Html => {
@@ -143,7 +145,12 @@ const approvals = async (db: Db, version: Version): Promise<Html> => {
     { at: trainedAt, what: 'Treinada', by: trainedBy, reason: '' },
     ...roles.flatMap(({ role, from, to, by, reason, overruled }) => [
       { at: from, what: role === 'champion' ? 'Promovida a campeã' : 'Desafiante', by, reason },
-      ...overruled.map((each) => ({ at: from, what: 'Objeção desconsiderada', by, reason: each })),
+      ...overruled.map((each) => ({
+        at: from,
+        what: 'Objeção desconsiderada',
+        by,
+        reason: objectionWords(each),
+      })),
       ...(to && role === 'champion' ? [{ at: to, what: 'Substituída', by: '', reason: '' }] : []),
     ]),
     ...requests.map((each) => ({

@@ -104,13 +104,17 @@ const Decision = ({ decision: data }: { decision: CreditDecision }) => {
         {data.unknown.length > 0 && (
           <p className="soft">
             Valores que o modelo não conhece:{' '}
-            {data.unknown.map(({ variable, value }) => `${variable} (${value ?? 'sem valor'})`).join(', ')}.
+            {data.parts
+              .filter((part) => data.unknown.some(({ variable }) => variable === part.variable))
+              .map(({ reason }) => reason)
+              .join(', ')}
+            .
           </p>
         )}
       </div>
-      <Parts parts={data.parts} />
+      <Parts decision={data} />
       <Section
-        title="Para a empresa"
+        title="Para o cliente"
         aside={
           <CopyText text={data.explanation} done="Copiada" variant="subtle" size="xs">
             Copiar
@@ -124,14 +128,22 @@ const Decision = ({ decision: data }: { decision: CreditDecision }) => {
   );
 };
 
-const Parts = ({ parts }: { parts: CreditDecision['parts'] }) => {
+const valueWords = (value: CreditDecision['parts'][number]['value']): string => {
+  if (typeof value === 'boolean') return value ? 'sim' : 'não';
+  return typeof value === 'number' ? value.toLocaleString('pt-BR') : (value ?? 'sem valor');
+};
+
+const Parts = ({ decision: { parts, withheld } }: { decision: CreditDecision }) => {
   const maxPoints = Math.max(1, ...parts.map(({ points }) => Math.abs(points)));
   return (
     <Section title="O que pesou, em pontos">
       <ul className="weights">
-        {parts.map(({ variable, reason, points }) => (
+        {parts.map(({ variable, reason, points, value }) => (
           <li key={variable}>
-            <span>{reason}</span>
+            <span>
+              {reason}:{' '}
+              <span className="soft">{withheld?.includes(variable) ? 'oculto' : valueWords(value)}</span>
+            </span>
             <span className="number soft">
               {points > 0 ? `+${points}` : String(points).replace('-', '−')}
             </span>
@@ -178,7 +190,15 @@ const Review = ({ decision: { decisionId, review, referred } }: { decision: Cred
   });
   if (review?.outcome)
     return (
-      <Section title={review.outcome === 'upheld' ? 'Revista e mantida' : 'Revista e mudada'}>
+      <Section
+        title={
+          referred
+            ? 'Analisada por uma pessoa'
+            : review.outcome === 'upheld'
+              ? 'Revista e mantida'
+              : 'Revista e mudada'
+        }
+      >
         <p className="soft">{review.answer}</p>
       </Section>
     );
@@ -186,34 +206,36 @@ const Review = ({ decision: { decisionId, review, referred } }: { decision: Cred
   if (!review && !mayAct) return null;
   return (
     <Section title="Revisão por uma pessoa">
-      {review && (
-        <p className="soft">
-          Pedida {instantInWords(review.requestedAt)}: {review.request} Responder até{' '}
-          {instantInWords(review.answerBy)}.
-        </p>
-      )}
-      {mayAct && (
-        <Form send={send.run} className="stack">
-          {review && (
-            <SegmentField
-              label="A decisão"
-              value={result}
-              onChange={setResult}
-              options={referred ? referralOutcomes : outcomes}
+      <div className="stack">
+        {review && (
+          <p className="soft">
+            Pedida {instantInWords(review.requestedAt)}: {review.request} Responder até{' '}
+            {instantInWords(review.answerBy)}.
+          </p>
+        )}
+        {mayAct && (
+          <Form send={send.run} className="stack">
+            {review && (
+              <SegmentField
+                label="A decisão"
+                value={result}
+                onChange={setResult}
+                options={referred ? referralOutcomes : outcomes}
+              />
+            )}
+            <AreaField
+              label={review ? 'Resposta ao cliente' : 'O que deve ser visto de novo'}
+              maxLength={2_000}
+              value={text}
+              onChange={setText}
             />
-          )}
-          <AreaField
-            label={review ? 'Resposta à empresa' : 'O que deve ser visto de novo'}
-            maxLength={2_000}
-            value={text}
-            onChange={setText}
-          />
-          {send.problem && <ProblemNotice problem={send.problem} />}
-          <Button type="submit" variant="default" loading={send.busy} disabled={text.trim() === ''}>
-            {review ? 'Responder' : 'Pedir revisão'}
-          </Button>
-        </Form>
-      )}
+            {send.problem && <ProblemNotice problem={send.problem} />}
+            <Button type="submit" variant="default" loading={send.busy} disabled={text.trim() === ''}>
+              {review ? 'Responder' : 'Pedir revisão'}
+            </Button>
+          </Form>
+        )}
+      </div>
     </Section>
   );
 };

@@ -13,7 +13,6 @@ import { StateWord } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { decimal } from './model-figures.ts';
-import { objectionWords } from './objections.ts';
 
 type Version = CreditModelVersions['items'][number];
 
@@ -36,6 +35,7 @@ export const Versions = ({ model: { model, champion } }: { model: CreditModel })
     { name: 'AUC', className: 'number wide-only', of: ({ evaluation }) => decimal(evaluation.auc, 3) },
     {
       name: 'Critérios',
+      className: 'unbroken',
       of: ({ objections }) => (
         <StateWord tone={objections.length > 0 ? 'bad' : 'good'}>
           {objections.length > 0 ? 'Não atende' : 'Atende'}
@@ -116,7 +116,7 @@ const Change = ({
   // twice.
   const [seen] = useState(champion);
   const [despiteObjections, setDespite] = useState(false);
-  const objections = version?.objections ?? [];
+  const objections = version?.objectionWords ?? [];
   const change = useChange(async () => {
     const path = { model };
     if (version)
@@ -155,7 +155,7 @@ const Change = ({
             <p>Ela não atende aos critérios:</p>
             <ul className="dotted">
               {objections.map((objection) => (
-                <li key={objection}>{objectionWords(objection)}</li>
+                <li key={objection}>{objection}</li>
               ))}
             </ul>
             <Checkbox

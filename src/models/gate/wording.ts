@@ -1,7 +1,8 @@
-import { type Patterns, translated } from '../../words/words.ts';
+/** Writes a number of an objection with a decimal comma. */
+const comma = (number = ''): string => number.replace('.', ',');
 
-/** The gate's objections (`src/models/gate`) in Portuguese. Stored versions keep the wording of their release. */
-const patterns: Patterns = [
+/** The gate's objections in Portuguese. Stored versions keep the wording of their release. */
+const patterns: readonly (readonly [RegExp, (...parts: string[]) => string])[] = [
   [
     /^it (?:saw|was trained on) (\d+) bad outcomes; (?:expected|at least) (\d+)/,
     (found, least) => `Aprendeu com ${found} inadimplentes; são precisos ${least}.`,
@@ -24,7 +25,7 @@ const patterns: Patterns = [
   ],
   [
     /^it is not better than the champion beyond chance: AUC (\S+) against (\S+)/,
-    (now, before) => `Não é melhor do que a versão que decide: AUC ${now}, antes ${before}.`,
+    (now, before) => `Não é melhor do que a versão que decide: AUC ${comma(now)}, contra ${comma(before)}.`,
   ],
   [/^(\S+) looks like an identifier/, (variable) => `${variable} parece um identificador.`],
   [
@@ -33,11 +34,15 @@ const patterns: Patterns = [
   ],
   [
     /^its AUC of (\S+) is too high/,
-    (auc) => `A AUC de ${auc} é alta demais: alguma variável pode revelar o resultado.`,
+    (auc) => `A AUC de ${comma(auc)} é alta demais: alguma variável pode revelar o resultado.`,
   ],
   [/^(\S+) looks like a protected attribute/, (variable) => `${variable} parece um atributo protegido.`],
   [/^(\S+) and (\S+) are duplicates/, (one, other) => `${one} e ${other} repetem a mesma informação.`],
   [/^(\S+) is empty in every row/, (variable) => `${variable} está vazia em todas as linhas.`],
+  [
+    /^(\S+) has the same value in every row/,
+    (variable) => `${variable} tem o mesmo valor em todas as linhas.`,
+  ],
   [
     /^applicants would be given column names as reasons: write the `reason` of (.+)/,
     (names) => `Falta escrever o motivo que o cliente lê: ${names}.`,
@@ -45,7 +50,7 @@ const patterns: Patterns = [
   [
     /^applicants whose (\S+) is (.+) are approved (\S+) times/,
     (group, value, ratio) =>
-      `Quem tem ${group} = ${value} é aprovado ${ratio} vez o grupo mais aprovado; o mínimo é 0.80.`,
+      `Quem tem ${group} = ${value} é aprovado ${comma(ratio)} vez o grupo mais aprovado; o mínimo é 0,80.`,
   ],
   [
     /^it has not been compared with the champion, version (\d+); `(.+)`/,
@@ -55,4 +60,10 @@ const patterns: Patterns = [
 ];
 
 /** Translates an objection into Portuguese. An unrecognised one is returned unchanged. */
-export const objectionWords = (objection: string): string => translated(patterns, objection) ?? objection;
+export const objectionWords = (objection: string): string => {
+  for (const [pattern, words] of patterns) {
+    const found = pattern.exec(objection);
+    if (found) return words(...found.slice(1));
+  }
+  return objection;
+};
