@@ -36,6 +36,11 @@ Examples:
       const tables = (await governedTables(await commandLake.lake(), policies)).map(({ table }) => ({
         name: table.name,
         ...factsOf(table, 'all'),
+        snapshotSchemas: table.metadata.schemas.filter((schema) =>
+          table.metadata.snapshots.some(
+            ({ 'schema-id': id = schema['schema-id'] }) => id === schema['schema-id'],
+          ),
+        ),
       }));
       const rules = () => {
         if (engine === 'trino') return trinoRules(policies, tables, catalog ?? config.TRINO_CATALOG);

@@ -43,3 +43,18 @@ it('generates one Lake Formation filter per area', async () => {
   ]);
   expect(filters[0]?.TableData.ColumnWildcard).toEqual({ ExcludedColumnNames: ['requisitante_id'] });
 });
+
+it('masks the former name of a personal column, and hides a dropped column', async () => {
+  const envelopes = {
+    name: { namespace: 'gold', name: 'envelopes' },
+    schema: schema('area_id', 'requisitante_id'),
+    snapshotSchemas: [schema('area_id', 'cpf', 'nome')],
+  };
+  expect(trinoRules(await readPolicies(), [envelopes], 'lake').tables[1]).toMatchObject({
+    columns: [
+      { name: 'requisitante_id' },
+      { name: 'cpf', mask: expect.stringContaining('regexp_replace("cpf"') },
+      { name: 'nome', mask: 'NULL' },
+    ],
+  });
+});

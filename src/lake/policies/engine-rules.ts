@@ -7,7 +7,7 @@ import type { TableProperties } from '../iceberg/governance.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
 import { decidePolicy } from './decide.ts';
 import { missingColumnsMessage, type Policies } from './policies.ts';
-import { personalColumns } from './table-policy.ts';
+import { personalColumns, type TablePolicy } from './table-policy.ts';
 
 /** A table with its columns as they are now. */
 export type GovernedTable = {
@@ -16,17 +16,20 @@ export type GovernedTable = {
   readonly properties?: TableProperties;
   /** Sequence number of the table's oldest snapshot, which Trino and Athena can also read. */
   readonly sequence?: number | undefined;
+  /** The schemas of its snapshots, whose column names Trino uses for `FOR VERSION AS OF`. */
+  readonly snapshotSchemas?: readonly Schema[];
 };
 
 const withPolicies = (policies: Policies, tables: readonly GovernedTable[]) => {
   const known = new Map(
     tables.map(({ name, properties = {}, ...facts }) => [formatTableName(name), { ...facts, properties }]),
   );
-  return tables.map(({ name, schema }) => {
+  return tables.map(({ name, schema, snapshotSchemas = [] }) => {
     const policy = decidePolicy(policies, formatTableName(name), known);
     return {
       name,
       schema,
+      snapshotSchemas,
       policy,
       onlyAreas: typeof policy.readers === 'string' ? undefined : policy.readers.areas,
     };
@@ -48,10 +51,9 @@ export const trinoRules = (policies: Policies, tables: readonly GovernedTable[],
   ],
   tables: [
     { group: groups.administrators, catalog: exactly(catalog), privileges: ['SELECT'] },
-    ...withPolicies(policies, tables).flatMap(({ name, schema, policy, onlyAreas }) => {
+    ...withPolicies(policies, tables).flatMap(({ name, schema, snapshotSchemas, policy, onlyAreas }) => {
       if (policy.readers === 'admin') return [];
       requirePersonalColumns(policies, name, schema);
-      const personal = personalColumns(policy, schema, schema);
       const { area } = policy;
       const filters = [
         ...(area === undefined ? [] : [areaFilter(area)]),
@@ -64,10 +66,7 @@ export const trinoRules = (policies: Policies, tables: readonly GovernedTable[],
         table: exactly(name.name),
         privileges: ['SELECT'],
         ...(filters.length === 0 ? {} : { filter: filters.reduce((a, b) => `(${a}) AND (${b})`) }),
-        columns: schema.fields.flatMap((field) => {
-          const shown = personal.get(field.name);
-          return shown ? [{ name: field.name, mask: trinoMask(field, shown) }] : [];
-        }),
+        columns: trinoMasks(policy, schema, snapshotSchemas),
       };
     }),
     { privileges: [] },
@@ -93,6 +92,27 @@ const memberFilter = (areas: readonly string[]): string =>
   [groups.allAreas, ...areas.map((id) => `area-${id}`)]
     .map((group) => `contains(current_groups(), ${textLiteral(group)})`)
     .join(' OR ');
+
+/**
+ * Trino finds a mask by the column's name in the snapshot that is read, so the former names of protected columns, and
+ * dropped columns, need masks too.
+ */
+const trinoMasks = (policy: TablePolicy, current: Schema, snapshotSchemas: readonly Schema[]) => {
+  const masks = new Map<string, string>();
+  // A load widens a column by replacing it with one of the same name, whose protection then applies.
+  const isReplaced = ({ id, name }: Field): boolean =>
+    !current.fields.some((field) => field.id === id) && current.fields.some((field) => field.name === name);
+  for (const schema of [current, ...snapshotSchemas]) {
+    const personal = personalColumns(policy, schema, current);
+    for (const field of schema.fields) {
+      const shown = personal.get(field.name);
+      if (!shown || isReplaced(field)) continue;
+      const mask = trinoMask(field, shown);
+      masks.set(field.name, (masks.get(field.name) ?? mask) === mask ? mask : 'NULL');
+    }
+  }
+  return [...masks].map(([name, mask]) => ({ name, mask }));
+};
 
 const trinoMask = ({ name, type }: Field, shown: 'masked' | 'hidden'): string => {
   if (shown === 'masked' && type === 'string') return maskedText(quoted(name));

@@ -32,14 +32,15 @@ export const maskSql = (value: string): string => {
 
 /**
  * The rules of a `masked` column, where a value that matches none of them as a whole is hidden. A CNPJ stays, because it
- * names a company; one that starts with 000 may be a padded CPF.
+ * names a company; one that starts with 000 may be a padded CPF. The patterns end in `\z`, because Trino's `$` also
+ * matches before a final line break.
  */
 export const columnMaskRules = [
   ['(\\d{3})(\\d{3})(\\d{3})\\d{2}', '***.$2.$3-**'] as const,
   ['((?:[1-9A-Z][0-9A-Z]{2}|0[1-9A-Z][0-9A-Z]|00[1-9A-Z])[0-9A-Z]{9}\\d{2})', '$1'] as const,
   ['([0-9A-Z]{2}\\.[0-9A-Z]{3}\\.[0-9A-Z]{3}/[0-9A-Z]{4}-\\d{2})', '$1'] as const,
   ...maskRules,
-].map(([pattern, stays]) => [`^(?:${pattern})$`, stays] as const);
+].map(([pattern, stays]) => [`^(?:${pattern})\\z`, stays] as const);
 
 /** Returns SQL that masks the expression `value` of a `masked` column, and yields null if no rule matches. */
 export const columnMaskSql = (value: string): string =>
