@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -24,6 +24,26 @@ describe.skipIf(tofuMissing !== undefined)(`the Terraform module (${tofuMissing 
     expect(await tofu.run(tofu.module, 'test')).toMatch(/Success! [1-9]\d* passed, 0 failed\./);
   });
 
+  it('stops if the provider restored a snapshot without IAM authentication', async () => {
+    await using copy = await openTofu();
+    // A mock cannot contradict a configured value, so an override file sets what the provider would report.
+    const override =
+      'resource "aws_rds_cluster" "this" {\n  iam_database_authentication_enabled = each.value.snapshot == null\n}\n';
+    await writeFile(join(copy.module, 'provider_override.tf'), override);
+    const file = join(copy.module, 'tests', 'module.tftest.hcl');
+    const [mocks] = (await readFile(file, 'utf8')).split(/^run /m);
+    const restore = (name: string, from: string): string =>
+      `run "${name}" {\n command = plan\n variables {\n database = { active = "new", restores = { new = { ${from} } } }\n }\n}\n`;
+    await writeFile(
+      file,
+      `${mocks}${restore('to_time', 'source = "lastro"')}${restore('snapshot', 'snapshot = "old"')}`,
+    );
+    await copy.init(copy.module);
+    await expect(copy.run(copy.module, 'test')).rejects.toThrow(
+      /"to_time"\.+ pass.*"snapshot"\.+ fail.*restored without IAM authentication.*Apply\s+again/s,
+    );
+  });
+
   it.each(['new-installation', 'existing-resources', 'two-regions'])(
     'validates without warnings in the example %s',
     async (name) => {
@@ -45,6 +65,15 @@ it.skipIf(!hasCheckov)('checkov reports no unsuppressed finding (needs checkov o
   expect(results.failed_checks.map(({ check_id, resource }) => `${check_id} ${resource}`)).toEqual([]);
   expect(summary.parsing_errors).toBe(0);
   expect(summary.passed).toBeGreaterThan(0);
+});
+
+it('the guide stops the services before the apply that restores the database', async () => {
+  const guide = await readFile(join(module, '../../docs/aws.md'), 'utf8');
+  const section = guide.split(/^## /m).find((text) => text.startsWith('Restoring the database')) ?? '';
+  const [, stop, restore] = section.split(/^\d\. /m);
+  expect(stop).toMatch(/terraform apply -var services_running=false\n\s*aws ecs wait services-stable/);
+  expect(stop).not.toContain('restores =');
+  expect(restore).toMatch(/services_running=false.*IAM authentication.*restores =/s);
 });
 
 it("the module's README describes every input and output", async () => {

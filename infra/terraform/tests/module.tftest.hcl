@@ -370,3 +370,55 @@ run "stopped_without_autoscaling" {
     error_message = "services_running must stop the services."
   }
 }
+
+# The steps of "Restoring the database" in docs/aws.md, each on the state of the one before.
+run "running_before_restore" {
+  assert {
+    condition     = alltrue([for name in ["api", "worker"] : aws_appautoscaling_target.this[name].min_capacity > 0])
+    error_message = "The services must be running."
+  }
+}
+
+run "stopped_for_restore" {
+  variables {
+    services_running = false
+  }
+
+  assert {
+    condition     = alltrue([for name in ["api", "worker"] : aws_appautoscaling_target.this[name].max_capacity == 0])
+    error_message = "The first apply must stop both services."
+  }
+
+  assert {
+    condition     = keys(aws_rds_cluster.this) == ["lastro"] && strcontains(output.environment.DATABASE_URL, "@${aws_rds_cluster.this["lastro"].endpoint}:")
+    error_message = "Stopping must not wait for a change of the database."
+  }
+}
+
+run "restored_while_stopped" {
+  variables {
+    services_running = false
+    database         = { active = "lastro-0612", restores = { lastro-0612 = { snapshot = "lastro-final" } } }
+  }
+
+  assert {
+    condition     = alltrue([for name in ["api", "worker"] : aws_appautoscaling_target.this[name].max_capacity == 0])
+    error_message = "No task may accept orders during the restore."
+  }
+
+  assert {
+    condition     = aws_rds_cluster.this["lastro-0612"].snapshot_identifier == "lastro-final" && strcontains(output.environment.DATABASE_URL, "@${aws_rds_cluster.this["lastro-0612"].endpoint}:")
+    error_message = "Commands must reach the cluster that was restored from the snapshot."
+  }
+}
+
+run "started_after_restore" {
+  variables {
+    database = { active = "lastro-0612", restores = { lastro-0612 = { snapshot = "lastro-final" } } }
+  }
+
+  assert {
+    condition     = alltrue([for name in ["api", "worker"] : aws_appautoscaling_target.this[name].min_capacity > 0]) && strcontains(output.environment.DATABASE_URL, "@${aws_rds_cluster.this["lastro-0612"].endpoint}:")
+    error_message = "The services must start on the restored cluster."
+  }
+}
