@@ -15,6 +15,10 @@ export type AthenaResult = {
   statementType?: 'DML' | 'DDL' | 'UTILITY';
   /** The location of an UNLOAD's manifest. */
   manifest?: string;
+  /** The number of rows that a write changed. Its result has no header row. */
+  updateCount?: number;
+  /** The query reports RUNNING until this resolves to its result. */
+  later?: Promise<AthenaResult>;
 };
 
 /** The input of StartQueryExecution. Parameters are SQL literals, as Athena requires. */
@@ -22,6 +26,8 @@ export type AthenaStart = {
   readonly sql: string;
   readonly parameters: readonly string[];
   readonly outputLocation: string;
+  /** Aborted by StopQueryExecution. */
+  readonly signal: AbortSignal;
 };
 
 export type AthenaStandIn = {
@@ -34,11 +40,16 @@ export type AthenaStandIn = {
   close: () => Promise<void>;
 };
 
+/** The quota for a query string, in bytes of UTF-8. It cannot be raised. */
+const maxQueryBytes = 262_144;
+
+const invalid = (message: string) => ({ status: 400, body: { __type: 'InvalidRequestException', message } });
+
 /** Speaks Athena's JSON protocol (`X-Amz-Target: AmazonAthena.…`) to the real SDK. It executes nothing. */
 export const startAthenaStandIn = async (
   answer: (sql: string, start: AthenaStart) => AthenaResult | Promise<AthenaResult>,
 ): Promise<AthenaStandIn> => {
-  const queries: { sql: string; answer: AthenaResult; looks: number; stopped: boolean }[] = [];
+  const queries: { sql: string; answer: AthenaResult; looks: number; stop: AbortController }[] = [];
   const calls: AthenaStandIn['calls'] = [];
   const stopped: string[] = [];
   const faults: { status: number; type: string }[] = [];
@@ -47,8 +58,8 @@ export const startAthenaStandIn = async (
     const query = queries[id];
     if (!query) return undefined;
     query.looks += 1;
-    const over = query.looks > (query.answer.running ?? 1);
-    const state = query.stopped
+    const over = !query.answer.later && query.looks > (query.answer.running ?? 1);
+    const state = query.stop.signal.aborted
       ? 'CANCELLED'
       : !over
         ? 'RUNNING'
@@ -74,12 +85,20 @@ export const startAthenaStandIn = async (
   };
 
   const results = (id: number, token: unknown): unknown => {
-    const { columns = [], rows = [], pageSize = 1_000, statementType = 'DML' } = queries[id]?.answer ?? {};
-    const header = statementType === 'DML' ? [columns.map(({ name }) => name)] : [];
+    const {
+      columns = [],
+      rows = [],
+      pageSize = 1_000,
+      statementType = 'DML',
+      updateCount,
+    } = queries[id]?.answer ?? {};
+    const header =
+      statementType === 'DML' && updateCount === undefined ? [columns.map(({ name }) => name)] : [];
     const from = typeof token === 'string' ? Number(token) : 0;
     const all: (string | null)[][] = [...header, ...rows];
     return {
       ...(from + pageSize < all.length ? { NextToken: String(from + pageSize) } : {}),
+      UpdateCount: updateCount,
       ResultSet: {
         Rows: all.slice(from, from + pageSize).map((row) => ({
           Data: row.map((value) => (value === null ? {} : { VarCharValue: value })),
@@ -106,38 +125,36 @@ export const startAthenaStandIn = async (
     switch (action) {
       case 'StartQueryExecution': {
         const sql = String(input.QueryString);
-        if (sql.includes('refuse me')) {
-          return {
-            status: 400,
-            body: { __type: 'InvalidRequestException', message: 'line 1:8: mismatched input' },
-          };
-        }
-        const start = startOf(input);
+        if (sql.includes('refuse me')) return invalid('line 1:8: mismatched input');
+        if (Buffer.byteLength(sql) > maxQueryBytes)
+          return invalid(`queryString must have length less than or equal to ${maxQueryBytes}`);
+        const stop = new AbortController();
+        const start = startOf(input, stop.signal);
         const wrong = start.parameters.find((text) => !/^'(?:[^']|'')*'$/.test(text) || text.length > 1_024);
-        if (wrong !== undefined || !/^s3:\/\/|^$/.test(start.outputLocation)) {
-          return { status: 400, body: { __type: 'InvalidRequestException', message: 'wrong parameter' } };
-        }
-        const number = queries.push({ sql, answer: {}, looks: 0, stopped: false }) - 1;
-        queries[number] = { sql, answer: await answer(sql, start), looks: 0, stopped: false };
+        if (wrong !== undefined || !/^s3:\/\/|^$/.test(start.outputLocation))
+          return invalid('wrong parameter');
+        const query: (typeof queries)[number] = { sql, answer: {}, looks: 0, stop };
+        const number = queries.push(query) - 1;
+        query.answer = await answer(sql, start);
+        void query.answer.later?.then((result) => Object.assign(query, { answer: result }));
         return { status: 200, body: { QueryExecutionId: `q-${number}` } };
       }
       case 'GetQueryExecution':
         return { status: 200, body: { QueryExecution: execution(id) } };
       case 'GetQueryResults':
+        if (Number(input.MaxResults ?? 0) > 1_000) return invalid('MaxResults is more than 1000');
+        if (queries[id]?.answer.later) return invalid('Query has not yet finished');
         return { status: 200, body: results(id, input.NextToken) };
       case 'StopQueryExecution': {
         const query = queries[id];
         if (query) {
-          query.stopped = true;
+          query.stop.abort();
           stopped.push(query.sql);
         }
         return { status: 200, body: {} };
       }
       default:
-        return {
-          status: 400,
-          body: { __type: 'InvalidRequestException', message: `unknown action ${action}` },
-        };
+        return invalid(`unknown action ${action}`);
     }
   };
 
@@ -169,11 +186,12 @@ export const startAthenaStandIn = async (
   };
 };
 
-const startOf = (input: Record<string, unknown>): AthenaStart => {
+const startOf = (input: Record<string, unknown>, signal: AbortSignal): AthenaStart => {
   const { OutputLocation = '' } = (input.ResultConfiguration ?? {}) as { OutputLocation?: string };
   return {
     sql: String(input.QueryString),
     parameters: (input.ExecutionParameters ?? []) as string[],
     outputLocation: OutputLocation,
+    signal,
   };
 };

@@ -52,6 +52,11 @@ const refuse = (type: string, message: string): Json => ({ __type: type, Message
 
 const perform = (databases: Map<string, Map<string, StoredTable>>, operation: string, input: Json): Json => {
   if (operation === 'GetDatabases') return { DatabaseList: [...databases.keys()].map((Name) => ({ Name })) };
+  if (operation === 'GetDatabase') {
+    return databases.has(String(input['Name']))
+      ? { Database: { Name: input['Name'] } }
+      : refuse('EntityNotFoundException', 'Database not found.');
+  }
   if (operation === 'CreateDatabase') {
     const name = String((input['DatabaseInput'] as Json)['Name']);
     if (databases.has(name)) return refuse('AlreadyExistsException', 'Database already exists.');

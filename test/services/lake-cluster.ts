@@ -1,14 +1,23 @@
+import { startAthenaOnTrino } from './athena-on-trino.ts';
 import { seaweedKeys, startSeaweed } from './seaweed.ts';
 import { startTrinoServer, type TrinoServer } from './trino-server.ts';
 
 export type LakeCluster = Pick<TrinoServer, 'killWorker' | 'ask' | 'stop'> & {
-  /** Settings that make Lastro store its lake on this S3 server and transform with this Trino. */
+  /** Settings that make Lastro store its lake on this S3 server and transform with this engine. */
   readonly env: Record<string, string>;
 };
 
-/** A real Trino of two nodes over a real S3 server, with the lake's catalog in this database. */
-export const startLakeCluster = async (databaseUrl: string): Promise<LakeCluster> => {
+/**
+ * A real Trino over a real S3 server, with the lake's catalog in this database. For `trino` it has two nodes. For
+ * `athena` it has one, behind stand-ins of Athena and Glue.
+ */
+export const startLakeCluster = async (
+  databaseUrl: string,
+  engine: 'trino' | 'athena' = 'trino',
+): Promise<LakeCluster> => {
+  await using opened = new AsyncDisposableStack();
   const s3 = await startSeaweed();
+  opened.defer(s3.stop);
   const storage = [
     'fs.native-s3.enabled=true',
     `s3.endpoint=${s3.endpoint}`,
@@ -19,27 +28,27 @@ export const startLakeCluster = async (databaseUrl: string): Promise<LakeCluster
   ];
   const trino = await startTrinoServer(databaseUrl, 's3://lake/desk/warehouse', undefined, {
     storage,
-    workers: 1,
-  }).catch(async (error: unknown) => {
-    await s3.stop();
-    throw error;
+    workers: engine === 'trino' ? 1 : 0,
   });
+  opened.defer(trino.stop);
+  const athena = engine === 'athena' ? await startAthenaOnTrino(trino.url, s3.endpoint, storage) : undefined;
+  if (athena) opened.defer(athena.close);
+  const kept = opened.move();
   return {
-    killWorker: trino.killWorker,
+    killWorker: athena?.failNextQuery ?? trino.killWorker,
     ask: trino.ask,
     env: {
       DATABASE_URL: databaseUrl,
       OBJECT_STORE: 's3://lake/desk',
-      AWS_ENDPOINT_URL: s3.endpoint,
+      AWS_ENDPOINT_URL: athena?.endpoint ?? s3.endpoint,
       AWS_REGION: 'us-east-1',
       AWS_ACCESS_KEY_ID: seaweedKeys.accessKeyId,
       AWS_SECRET_ACCESS_KEY: seaweedKeys.secretAccessKey,
-      TRANSFORM_ENGINE: 'trino',
-      TRINO_URL: trino.url,
+      TRANSFORM_ENGINE: engine,
+      ...(athena
+        ? { LAKE_CATALOG: 'jdbc+glue', ATHENA_OUTPUT: 's3://lake/athena/' }
+        : { TRINO_URL: trino.url }),
     },
-    stop: async () => {
-      await trino.stop();
-      await s3.stop();
-    },
+    stop: () => kept.disposeAsync(),
   };
 };

@@ -41,8 +41,8 @@ export const quoteTable = (name: string): string => {
 };
 
 /**
- * Expressions over the alias `s` whose values together identify at most one partition of the table. Sessions are in UTC,
- * as Iceberg's transforms are. Buckets and truncations are left out: they have few values.
+ * Expressions over the alias `s` whose values together identify a partition of the table. Sessions are in UTC, as
+ * Iceberg's transforms are. Buckets and truncations are left out; see `hasPartitionKeys`.
  */
 export const partitionKeysSql = ({ metadata }: Table): string[] =>
   defaultSpec(metadata).fields.flatMap(({ transform, 'source-id': id }) => {
@@ -54,3 +54,7 @@ export const partitionKeysSql = ({ metadata }: Table): string[] =>
       ? [`date_trunc('${transform}', ${column})`]
       : [];
   });
+
+/** Whether `partitionKeysSql` tells all of the table's partitions apart, so that an INSERT can be divided by them. */
+export const hasPartitionKeys = ({ metadata }: Table): boolean =>
+  !defaultSpec(metadata).fields.some(({ transform }) => /^(bucket|truncate)/.test(transform));

@@ -123,6 +123,7 @@ export const openAthenaEngine = (options: AthenaOptions): LakeEngine => {
   };
 
   return {
+    name: 'athena',
     query,
     copyTo,
     close: async () => {

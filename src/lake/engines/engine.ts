@@ -76,6 +76,8 @@ export type CopyTarget = { readonly file: string; readonly format: 'parquet' | '
  * DuckDB also accepts an unambiguous unqualified name.
  */
 export type LakeEngine = {
+  /** Set by an engine that does not preserve every type; see `alteredColumns`. */
+  readonly name?: 'athena';
   /**
    * Streams the result. There is always at least one batch, so the columns are known. Leaving the loop early
    * cancels the query.

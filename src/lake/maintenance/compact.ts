@@ -4,6 +4,7 @@ import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { assertFence, type Fence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { alteredColumns } from '../cluster/cluster.ts';
+import { hasPartitionKeys } from '../cluster/trino-sql.ts';
 import { openWork, type Work } from '../cluster/work-tables.ts';
 import { textLiteral } from '../engines/trino-types.ts';
 import type { FileCache } from '../file-cache.ts';
@@ -14,7 +15,7 @@ import { tableAt } from '../iceberg/refs.ts';
 import { type Predicate, predicateSql } from '../iceberg/scan/predicate.ts';
 import { planFiles, type ScanFile, type ScanPlan, scanLocations, scanSql } from '../iceberg/scan/scan.ts';
 import { TableConflictError } from '../iceberg/snapshots.ts';
-import type { CommitOptions, Committed, Lake, Replacement } from '../iceberg/table.ts';
+import type { CommitOptions, Committed, Lake, Replacement, Table } from '../iceberg/table.ts';
 import { loadTable, overwriteFiles, replaceFiles } from '../iceberg/tables.ts';
 import { targetFileBytes, type WriteOptions, type WriterDeps, writeDataFiles } from '../parquet/writer.ts';
 
@@ -130,9 +131,11 @@ export const compactTable = (
     const add: DataFile[] = [];
     for (const [at, group] of groups.entries()) {
       options.signal?.throwIfAborted();
-      for (const files of batchesOf(group, work ? Number.POSITIVE_INFINITY : maxBatchBytes)) {
-        const written = work
-          ? await rewriteOnCluster(deps, work, { ...plan, files })
+      // Files of an older partitioning may fill more buckets than one statement of the cluster can write.
+      const remote = hasPartitionKeys(basis) || !group.some(isOfOlderSpec(basis)) ? work : undefined;
+      for (const files of batchesOf(group, remote ? Number.POSITIVE_INFINITY : maxBatchBytes)) {
+        const written = remote
+          ? await rewriteOnCluster(deps, remote, { ...plan, files })
           : await withRows(deps, plan, files, (relation) => writeDataFiles(deps, basis, relation, options));
         add.push(...written);
       }
@@ -166,6 +169,11 @@ const commitCompaction = (
   });
 };
 
+const isOfOlderSpec =
+  ({ metadata }: Table) =>
+  ({ file }: ScanFile): boolean =>
+    file.specId !== metadata['default-spec-id'];
+
 /**
  * The files to rewrite together, by partition. Files of an older partitioning form one group, because each of them may
  * have rows for any of the current partitions.
@@ -178,7 +186,7 @@ const compactionGroups = (
     maxDeletedShare = 0,
   }: CompactOptions,
 ): ScanFile[][] => {
-  const isOld = ({ file }: ScanFile): boolean => file.specId !== table.metadata['default-spec-id'];
+  const isOld = isOfOlderSpec(table);
   const mustRewrite = (each: ScanFile): boolean =>
     isOld(each) ||
     each.deletes.some(({ content }) => content === 'equality-deletes') ||

@@ -32,7 +32,8 @@ export const runModel = async (
   await cluster?.publish(model.reads);
   const columns =
     dialect === 'trino' ? undefined : await describeOnDuckDb(deps, model).catch(refusedByDuckDb);
-  const altered = cluster?.name === 'athena' && columns ? await alteredByAthena(deps, model, columns) : [];
+  const isAthena = (cluster ?? (await queryEngine?.()))?.name === 'athena';
+  const altered = isAthena && columns ? await alteredByAthena(deps, model, columns) : [];
   if (altered.length > 0) {
     deps.notice?.(`${model.label} runs on DuckDB: Athena may change the values of ${altered.join(', ')}`);
     return runOnDuckDb(deps, model, part);

@@ -5,7 +5,14 @@ import type { ReadDeps } from '../../table-files.ts';
 import { ensureSilver, trackColumns } from '../silver-tables.ts';
 import { list } from '../workspace.ts';
 import type { Merge, MergeCounts, MergeInput } from './merge.ts';
-import { countConditions, currentSql, historySql, sameKey, versionsSql } from './versions-sql.ts';
+import {
+  countConditions,
+  currentSql,
+  historySql,
+  instantsSql,
+  sameKey,
+  versionsSql,
+} from './versions-sql.ts';
 
 type Columns = TableDefinition['columns'];
 
@@ -29,6 +36,8 @@ const versionColumns: Columns = [
   { name: 'valido_ate', type: 'timestamptz' },
   { name: '_removed', type: 'boolean' },
 ];
+
+const markColumn: Columns[number] = { name: '_mark', type: 'string' };
 
 const namesOf = (columns: Columns): string[] => columns.map(({ name }) => name);
 
@@ -56,8 +65,14 @@ export const mergeOnCluster = async (
   const twin = await work.twin(basis, rebuild ? 'empty' : 'rows');
   const seen = await upload(ordered, [...own, ...seenColumns]);
   const keyColumns = own.filter(({ name }) => key.includes(name));
-  const present =
-    absences && (await upload(absences.present, [...keyColumns, { name: '_mark', type: 'string' }]));
+  const uploaded = absences?.instants.length
+    ? {
+        ...absences,
+        present: await upload(absences.present, [...keyColumns, markColumn]),
+        // A rebuild has an instant for every list ever fetched: too many for Athena's statement size.
+        table: await upload(instantsSql(absences), [markColumn, { name: '_seen_at', type: 'timestamptz' }]),
+      }
+    : undefined;
   const touched = `(SELECT * FROM ${twin.sql} c WHERE EXISTS (SELECT 1 FROM ${seen} l WHERE ${sameKey(key, 'l', 'c')}))`;
   const versions = await work.create([...own, ...versionColumns]);
   const select = versionsSql({
@@ -65,7 +80,7 @@ export const mergeOnCluster = async (
     key,
     seen,
     current: rebuild ? undefined : absences ? twin.sql : touched,
-    absences: absences && present ? { ...absences, present } : undefined,
+    absences: uploaded,
     provenance: true,
   });
   await work.rows(`INSERT INTO ${versions.sql} ${select}`);

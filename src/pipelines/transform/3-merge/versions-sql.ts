@@ -17,6 +17,15 @@ const keysIn = (key: readonly string[], relations: readonly (string | undefined)
 export const sameKey = (key: readonly string[], one: string, other: string): string =>
   key.map((column) => `${one}.${quoteName(column)} = ${other}.${quoteName(column)}`).join(' AND ');
 
+/** A relation of the `_mark` and `_seen_at` of each instant. There must be at least one. */
+export const instantsSql = ({ instants }: Absences): string => {
+  const rows = instants.map(
+    ({ mark, at }) =>
+      `(${quoteText(mark)}, CAST('${at.toISOString().replace('T', ' ').replace('Z', ' UTC')}' AS TIMESTAMP WITH TIME ZONE))`,
+  );
+  return `(SELECT * FROM (VALUES ${rows.join(', ')}) AS v (_mark, _seen_at))`;
+};
+
 export type VersionsInput = {
   /** The columns to carry through, the key among them. */
   readonly columns: readonly string[];
@@ -25,7 +34,8 @@ export type VersionsInput = {
   readonly seen: string;
   /** Silver's present rows of at least these keys, or undefined. */
   readonly current: string | undefined;
-  readonly absences: Absences | undefined;
+  /** `table` holds the rows of `instantsSql`. Without it, the statement lists them. */
+  readonly absences: (Absences & { readonly table?: string }) | undefined;
   /** Also carry `hash_linha`, `captura_id` and `posicao`. */
   readonly provenance: boolean;
 };
@@ -44,13 +54,9 @@ export const versionsSql = ({ columns, key, seen, current, absences, provenance 
     events.push(`SELECT ${list(carried)}, hash_linha, valido_desde, -1, true FROM ${current} AS c`);
   if (absences && absences.instants.length > 0) {
     const values = carried.map((column) => (key.includes(column) ? `k.${quoteName(column)}` : 'NULL'));
-    const instants = absences.instants.map(
-      ({ mark, at }) =>
-        `(${quoteText(mark)}, CAST('${at.toISOString().replace('T', ' ').replace('Z', ' UTC')}' AS TIMESTAMP WITH TIME ZONE))`,
-    );
     events.push(
       `SELECT ${values.join(', ')}, '', i._seen_at, -1, false
-       FROM (${keysIn(key, [seen, current])}) AS k CROSS JOIN (VALUES ${instants.join(', ')}) AS i (_mark, _seen_at)
+       FROM (${keysIn(key, [seen, current])}) AS k CROSS JOIN ${absences.table ?? instantsSql(absences)} AS i
        WHERE NOT EXISTS (SELECT 1 FROM ${absences.present} p WHERE p._mark = i._mark AND ${sameKey(key, 'p', 'k')})`,
     );
   }
