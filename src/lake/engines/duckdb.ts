@@ -139,7 +139,7 @@ const prepare = async (
 const copyOut = async (
   connection: DuckDBConnection,
   sql: string,
-  { file, format }: CopyTarget,
+  { file, format, isTemporary = false }: CopyTarget,
   parameters: readonly string[],
 ): Promise<{ rows: number; bytes: number }> => {
   try {
@@ -148,8 +148,9 @@ const copyOut = async (
     const kind = parameters.length === 0 ? 'VIEW' : 'TABLE';
     await connection.run(`CREATE TEMP ${kind} answer AS ${sql}`, [...parameters]);
     const select = await exportProjection(connection, 'answer', format);
+    const options = isTemporary && format === 'parquet' ? fastParquet : copyFormats[format];
     const result = await connection.run(
-      `COPY (${select}) TO ${quoteText(file)} (${copyFormats[format]}, USE_TMP_FILE false)`,
+      `COPY (${select}) TO ${quoteText(file)} (${options}, USE_TMP_FILE false)`,
     );
     const rows = Number((await result.getRows())[0]?.[0] ?? 0);
     return { rows, bytes: (await stat(file)).size };
@@ -158,6 +159,9 @@ const copyOut = async (
     throw error;
   }
 };
+
+const fastParquet =
+  'FORMAT parquet, COMPRESSION snappy, DICTIONARY_SIZE_LIMIT 1024, WRITE_BLOOM_FILTER false';
 
 const copyFormats = {
   parquet: 'FORMAT parquet, COMPRESSION zstd',

@@ -69,7 +69,12 @@ export type CopyOptions = Omit<QueryOptions, 'maxRows'> & {
 };
 
 /** Where an export goes: a local file that is created, or replaced. */
-export type CopyTarget = { readonly file: string; readonly format: 'parquet' | 'csv' | 'ndjson' };
+export type CopyTarget = {
+  readonly file: string;
+  readonly format: 'parquet' | 'csv' | 'ndjson';
+  /** The file is read back and removed, so writing it fast matters more than its size. */
+  readonly isTemporary?: boolean;
+};
 
 /**
  * Read-only SQL over the lake's tables, in one engine's own dialect. Table names are `namespace.table`;

@@ -91,7 +91,7 @@ export const readQuery = async (
   const file = partFile(session, query.part);
   await engine.copyTo(
     query.sql,
-    { file, format: 'parquet' },
+    { file, format: 'parquet', isTemporary: true },
     { ...options, guard: modelGuard(policies, query) },
   );
   const relation = `read_parquet(${quoteText(file)})`;
