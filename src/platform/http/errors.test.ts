@@ -86,6 +86,18 @@ describe('error responses', () => {
       });
 
     it.each([
+      ['read to its end', 200_000, 422],
+      ['refused past the limit', 1_100_000, 413],
+    ])('a large chunked body is %s', async (_, length, status) => {
+      const body = JSON.stringify({ name: 'x'.repeat(length) });
+      const head =
+        'POST /v1/things HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer me orders:write\r\nConnection: close\r\n' +
+        'Content-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n';
+      const answer = await send(`${head}${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`);
+      expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
+    });
+
+    it.each([
       ['bytes that are not HTTP', '\x16\x03\x01\x02\r\n\r\n', 400, 'malformed-request'],
       [
         'two lengths of one body',

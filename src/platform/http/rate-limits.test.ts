@@ -1,3 +1,5 @@
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { afterEach, describe, expect, it } from 'vitest';
 import { openLog } from '../log.ts';
 import { openMetrics } from '../metrics.ts';
@@ -224,9 +226,22 @@ it("delays a client's second large body, but not its small ones or another clien
   const pace = openBodyPacer();
   const read: string[] = [];
   const send = async (ip: string, bytes: number): Promise<void> => {
-    await pace({ principal: undefined, ip, headers: { 'content-length': String(bytes) } });
+    await pace({ principal: undefined, ip, headers: { 'content-length': String(bytes) } }, Readable.from([]));
     read.push(`${ip} ${bytes}`);
   };
   await Promise.all([send('greedy', 9e6), send('greedy', 1e6), send('greedy', 100), send('modest', 1e6)]);
   expect(read).toEqual(['greedy 9000000', 'greedy 100', 'modest 1000000', 'greedy 1000000']);
+});
+
+it("delays a client's large chunked body like a declared one, but not its small ones or another client's", async () => {
+  const pace = openBodyPacer();
+  const read: string[] = [];
+  const send = async (ip: string, bytes: number): Promise<void> => {
+    const request = { principal: undefined, ip, headers: { 'transfer-encoding': 'chunked' } };
+    const body = await buffer(await pace(request, Readable.from([Buffer.alloc(bytes)])));
+    read.push(`${ip} ${body.length}`);
+  };
+  await send('greedy', 25e6);
+  await Promise.all([send('greedy', 1e6), send('greedy', 100), send('modest', 1e6)]);
+  expect(read).toEqual(['greedy 25000000', 'greedy 100', 'modest 1000000', 'greedy 1000000']);
 });

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import rateLimit from '@fastify/rate-limit';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
@@ -81,23 +82,44 @@ export const openLimits = (
 /** Receiving a MiB takes the event loop about 2 ms, so a client's large bodies get a tenth of its time. */
 const pacing = { fromBytes: 65_536, bytesPerMs: 50_000, maxWaitMs: 5_000 };
 
+/** Passes on a body of unknown length, and waits before each chunk once it has turned out to be large. */
+async function* pacedChunks(body: Readable, reserve: (bytes: number) => number): AsyncGenerator<Buffer> {
+  let received = 0;
+  for await (const chunk of body as AsyncIterable<Buffer>) {
+    received += chunk.length;
+    const waitMs = received > pacing.fromBytes ? reserve(chunk.length) : 0;
+    if (waitMs > 0) await sleep(waitMs);
+    yield chunk;
+  }
+}
+
 /**
- * Spaces out the reading of a client's large bodies, by their declared lengths. Dozens that arrive at once would
- * otherwise be read in one turn of the event loop. The first is not delayed; the others wait in their sockets.
+ * Spaces out the reading of a client's large bodies: by their declared lengths or, with chunked encoding, as they
+ * arrive. Dozens that arrive at once would otherwise be read in one turn of the event loop. The first is not delayed;
+ * the others wait in their sockets. Returns the stream to read.
  */
 export const openBodyPacer = (): ((
   request: Pick<FastifyRequest, 'principal' | 'ip' | 'headers'>,
-) => Promise<void>) => {
+  body: Readable,
+) => Promise<Readable>) => {
   const freeAt = new Map<string, number>();
-  return async ({ principal, ip, headers }) => {
+  return async ({ principal, ip, headers }, body) => {
+    /** Takes the client's next turn, and returns the milliseconds until it begins. */
+    const reserve = (bytes: number): number => {
+      const client = principal ? callerKey(principal) : ip;
+      const now = performance.now();
+      for (const [other, at] of freeAt) if (at <= now) freeAt.delete(other);
+      const startAt = freeAt.get(client) ?? now;
+      freeAt.set(client, Math.min(startAt + bytes / pacing.bytesPerMs, now + pacing.maxWaitMs));
+      return startAt - now;
+    };
+    // Fastify stops listening once it has refused a body, and a disconnect after that must not crash the process.
+    if (headers['transfer-encoding'] !== undefined)
+      return Readable.from(pacedChunks(body, reserve), { objectMode: false }).on('error', () => {});
     const bytes = Number(headers['content-length'] ?? 0);
-    if (!(bytes > pacing.fromBytes)) return;
-    const client = principal ? callerKey(principal) : ip;
-    const now = performance.now();
-    for (const [other, at] of freeAt) if (at <= now) freeAt.delete(other);
-    const startAt = freeAt.get(client) ?? now;
-    freeAt.set(client, Math.min(startAt + bytes / pacing.bytesPerMs, now + pacing.maxWaitMs));
-    if (startAt > now) await sleep(startAt - now);
+    const waitMs = bytes > pacing.fromBytes ? reserve(bytes) : 0;
+    if (waitMs > 0) await sleep(waitMs);
+    return body;
   };
 };
 

@@ -123,7 +123,7 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
   });
   app.setValidatorCompiler(checkBySchema);
   const paceBody = openBodyPacer();
-  app.addHook('preParsing', (request) => paceBody(request));
+  app.addHook('preParsing', (request, _, body) => paceBody(request, body));
   const waitInClientQueue = openClientSerializer();
   app.addHook('preValidation', async (request, reply) => {
     const { body, routeOptions } = request;
