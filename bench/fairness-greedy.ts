@@ -101,6 +101,8 @@ parentPort?.once('message', () => {
   stop.abort();
   parentPort?.postMessage(statuses);
 });
+// The API starts its threads on first use, which on a busy machine can take as long as the measurement.
+await Promise.all(Array.from({ length: Math.min(connections, 2) }, () => ask(index++).catch(() => {})));
 parentPort?.postMessage('ready');
 await Promise.all(
   Array.from({ length: connections }, async () => {

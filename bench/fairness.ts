@@ -163,6 +163,8 @@ const measure = async (attack: string, orderKey: string) => {
     order: Math.round(quantile(decided, 0.99)),
     samples: gets.length,
     greedy: statuses,
+    // Without a response, nothing shows that the API worked on the load.
+    isLoaded: attack === 'nothing' || Object.keys(statuses).some((status) => status !== 'no answer'),
     load: loadavg()[0] ?? 0,
   };
 };
@@ -178,7 +180,9 @@ for (const name of attacks) {
   if (values.only && !values.only.includes(name)) continue;
   const found = await measure(name, largeKey);
   results[name] = found;
-  const verdict = found.get < promised.get && found.order < promised.order ? 'kept ' : 'MISSED';
+  const isFast = found.get < promised.get && found.order < promised.order;
+  const verdict = !isFast ? 'MISSED' : found.isLoaded ? 'kept ' : 'NO RESPONSE (raise --seconds)';
+  if (!found.isLoaded) process.exitCode = 1;
   process.stderr.write(
     `${verdict} ${name.padEnd(24)} GET p99 ${found.get} ms, order p99 ${found.order} ms (${found.samples} each), load ${found.load.toFixed(1)}, greedy ${JSON.stringify(found.greedy)}\n`,
   );
