@@ -13,6 +13,7 @@ import { openWatch, type WatchDeps } from './watch.ts';
 import { evaluationIntervalMs } from './watch-evaluator.ts';
 
 export { liveAlerts } from './live.ts';
+export { replayEndedSilences } from './routing/ended-silences.ts';
 
 const shipped = (name: string): string => fileURLToPath(new URL(`../../monitoring/${name}`, import.meta.url));
 

@@ -1,3 +1,4 @@
+import { replayEndedSilences } from '../../alerts/alerts.ts';
 import { archivedOrdersTable } from '../../archive/archive.ts';
 import { type Lake, narrowUndoneReaders, openConfiguredLake, replayEndedAccess } from '../../lake/lake.ts';
 import { replayMandates } from '../../mandates/mandates.ts';
@@ -34,6 +35,7 @@ export const replayDesk = async (
   const idOf = personIdsFromKeys(await journal.secret(), await readingSecrets(journal));
   await endRestoredSessions(journal.db);
   await replayDeletedSchedules(journal.db, backlog);
+  await replayEndedSilences(journal.db, backlog);
   return [
     ...rotations,
     ...(await replayEndedAccess(journal.db, backlog)),

@@ -54,7 +54,7 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     const withdrawals = await replayWithdrawals(pool, backlog);
     // Replay these first: they may rotate the keys loaded below, and the erasures must see the changed
     // mandates and orders.
-    const undone = await replayWithJobs(request, journal, backlog);
+    const replayed = await replayWithJobs(request, journal, backlog);
     const deps = {
       pool,
       lake,
@@ -69,7 +69,7 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     const unknownBatches = await archiving.findUnknownBatches(deps);
     // Replay erasures before the archive's legal holds, so that a hold set after an erasure does not keep the
     // erased data.
-    const erasures = await replayErasures(journal, backlog);
+    const { erasures, undone } = await eraseAgain(journal, backlog, replayed);
     const archiveRequest = { backlog, unknownBatches, writesStore, acceptLoss };
     const { problems: lost, ...archive } = await archiving.reconcileArchive(deps, archiveRequest);
     const checks = await checkTables(lake, { footers: mode === 'drill' });
@@ -121,6 +121,15 @@ export const reconcile = (request: ReconcileRequest): Promise<{ result: Reconcil
     }
     return { result, text: reconciliationText(result, mode) };
   });
+
+/** Reapplies the erasures. A company whose only lost change was an erasure is then no longer listed as lost. */
+const eraseAgain = async (journal: Journal, backlog: Backlog, replayed: readonly Undone[]) => {
+  const unconfirmed = async () => new Set((await listUnconfirmed(journal.db)).map(({ key }) => key));
+  const before = await unconfirmed();
+  const erasures = await replayErasures(journal, backlog);
+  const released = before.difference(await unconfirmed());
+  return { erasures, undone: replayed.filter(({ kind, id }) => kind !== 'mandate' || !released.has(id)) };
+};
 
 /**
  * Replays the journaled order desk changes. The job queue, which notifies areas of ended orders, is opened

@@ -22,10 +22,11 @@ const openAuthority = async (context: CliContext, { company, power, amount }: Op
   if (company === undefined && power === undefined && amount === undefined) return undefined;
   if (company === undefined || power === undefined || amount === undefined)
     throw new ExpectedError('expected --company, --power and --amount together');
-  const [mandates, { checkAuthority }, { openDecisions }] = await Promise.all([
+  const [mandates, { checkAuthority }, { openDecisions }, { detectRestore }] = await Promise.all([
     import('../../mandates/mandates.ts'),
     import('../../orders/orders.ts'),
     import('../../quorum/quorum.ts'),
+    import('../../platform/journal/command-check.ts'),
   ]);
   const act = {
     company: mandates.parseOption('--company', mandates.cnpjSchema, company),
@@ -36,6 +37,8 @@ const openAuthority = async (context: CliContext, { company, power, amount }: Op
   const powers = await mandates.listPowerKeys(db);
   if (!powers.includes(power))
     throw new ExpectedError(`--power: expected one of ${powers.join(', ')}, found ${power}`);
+  // A detected restore is recorded in the database, and makes the authority undetermined.
+  await detectRestore(context);
   const usesStoredPowers = mandates.usesStoredRecords(context.config(), 'powers');
   return async ({ signatures: signers }: PdfCheck): Promise<Authority> => {
     const decisions = openDecisions();

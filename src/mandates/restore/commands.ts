@@ -2,6 +2,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { table } from '../../platform/cli/table.ts';
+import { requireReconciled } from '../../platform/journal/command-check.ts';
 import { confirmRecords, listUnconfirmed, type Unconfirmed } from './unconfirmed.ts';
 
 const tableOf = (records: readonly Unconfirmed[]): string =>
@@ -20,6 +21,7 @@ export const unconfirmedCommand = async (
   { json }: { json?: boolean },
 ): Promise<void> => {
   const records = await listUnconfirmed(await context.postgres());
+  if (records.length === 0) await requireReconciled(context);
   await writeOutput(
     context,
     json,
@@ -44,6 +46,7 @@ export const confirmCommand = async (
     at: new Date(),
     reason,
   });
+  if (confirmed.length === 0) await requireReconciled(context);
   const text = confirmed.length > 0 ? `Confirmed:\n${tableOf(confirmed)}` : 'No record is unconfirmed.';
   await writeOutput(context, json, confirmed, text);
 };

@@ -6,6 +6,7 @@ import {
   PartnerUnavailable,
 } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
 
 /** How long a process caches the fact that no record is unconfirmed, which saves a query per order. */
 export const guardDelayMs = 1_000;
@@ -13,6 +14,9 @@ export const guardDelayMs = 1_000;
 /** The CPFs and CNPJs in a JSON text. */
 const documentsIn = (json: string): string[] =>
   Array.from(json.matchAll(/"(\d{11}|[\dA-Z]{12}\d{2})"/g), ([, document = '']) => document);
+
+/** Closing a head office also closes a branch that has its own record. */
+const withHeadOffice = (key: string): string[] => (isCnpj(key) ? [key, headOfficeOf(key)] : [key]);
 
 /**
  * Treats an answer as unavailable while it is about an unconfirmed area, company or person, including a holding or
@@ -38,7 +42,7 @@ export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source
     // Evidence is also read to show a past decision.
     if ((call.recorded && call.account?.flow !== 'assembly') || !(await anyExists())) return answer;
     const { rowCount } = await db.query('SELECT FROM unconfirmed_mandates WHERE chave = ANY ($1) LIMIT 1', [
-      [...asked, ...documentsIn(answer.raw)],
+      [...asked, ...documentsIn(answer.raw)].flatMap(withHeadOffice),
     ]);
     if (rowCount === 0) return answer;
     throw new PartnerUnavailable(

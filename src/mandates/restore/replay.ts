@@ -3,10 +3,9 @@ import { z } from 'zod';
 import { type Journal, subjectHashes, unpublishedEntries } from '../../platform/journal/journal.ts';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
-import { type Db, transaction } from '../../platform/postgres/pool.ts';
-import { newId } from '../../shared/ids.ts';
-import { revokeAnswer } from '../store/answers.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
 import { lockMandates } from '../store/records.ts';
+import { replayEndings } from './endings.ts';
 import { guardDelayMs } from './guard.ts';
 import { recheckOrdersOf } from './unconfirmed.ts';
 
@@ -89,20 +88,8 @@ const undoneOf = ({ kind, key, id, at, isStored }: Compared): Undone => {
   };
 };
 
-const revokedEntry = z.object({ id: z.string(), area: z.string(), revokedAt: z.coerce.date() });
-
-const replayRevocations = async (db: Db, backlog: Backlog): Promise<Undone[]> => {
-  const undone = new Map<string, Undone>();
-  for (const { id, area, revokedAt, at } of entriesOf(backlog, 'desk.revoked', revokedEntry)) {
-    const revocation = { id, areas: null, by: 'lastro', at: revokedAt, requestId: newId('req', revokedAt) };
-    if (!undone.has(id) && (await revokeAnswer(db, revocation)))
-      undone.set(id, { area, kind: 'approval', id, at, reapplied: true, text: 'revoked' });
-  }
-  return [...undone.values()];
-};
-
 /**
- * Revokes approvals again, and marks each record whose latest change is missing as unconfirmed. The changes themselves
+ * Reapplies what was ended, and marks each record whose latest change is missing as unconfirmed. The changes themselves
  * are not reapplied: the journal has only their hashes, and a restore is often made to undo one. Idempotent.
  */
 export const replayMandates = async (journal: Journal, backlog: Backlog): Promise<Undone[]> => {
@@ -117,5 +104,5 @@ export const replayMandates = async (journal: Journal, backlog: Backlog): Promis
     await sleep(guardDelayMs);
     await recheckOrdersOf(journal.db, lost);
   }
-  return [...lost.map(undoneOf), ...(await replayRevocations(journal.db, backlog))];
+  return [...lost.map(undoneOf), ...(await replayEndings(journal.db, backlog))];
 };

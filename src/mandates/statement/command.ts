@@ -4,6 +4,7 @@ import { localUser } from '../../platform/cli/local-user.ts';
 import type { Config } from '../../platform/config.ts';
 import { writeOutputFile } from '../../platform/files/output-file.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { requireReconciled } from '../../platform/journal/command-check.ts';
 import { type DocumentSigner, openDocumentSigning } from '../../platform/security/document-signing.ts';
 import { loadSigningKeys, signingKeysFile } from '../../platform/security/signing-keys.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
@@ -32,6 +33,7 @@ export const statementCommand = async (
     reading,
     format: formatOf(out, ['pdf', 'xlsx']),
   };
+  await requireReconciled(context);
   const config = context.config();
   const deps = {
     db: await context.postgres(),

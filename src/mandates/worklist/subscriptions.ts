@@ -47,7 +47,8 @@ export const subscribe = async (
   await db.query(
     `INSERT INTO mandate_subscriptions (client_id, subject, email, days, rights, sent_for, until)
      VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (client_id, subject)
-     DO UPDATE SET email = excluded.email, days = excluded.days, rights = excluded.rights, until = excluded.until`,
+     DO UPDATE SET email = excluded.email, days = excluded.days, rights = excluded.rights, until = excluded.until,
+       subscribed_at = excluded.subscribed_at`,
     [
       clientId,
       subject,

@@ -3,6 +3,7 @@ import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { type Ended, endAgain, endedEntry, type ReplayDeps, stateOf } from './endings.ts';
 import { restoreUses, usesEntry } from './limit-uses.ts';
+import { listLostEvidence } from './lost-evidence.ts';
 
 /** The areas of new orders, by their keys. */
 const placedEntry = z.object({ orders: z.record(z.string(), z.string()) });
@@ -16,8 +17,8 @@ const lostText = (ended: Ended | undefined, usesLimits: boolean): string => {
 };
 
 /**
- * Reapplies the endings of orders and their uses of limits, and lists those with the orders that are gone. Idempotent.
- * Erasures must be reapplied afterwards.
+ * Reapplies the endings of orders and their uses of limits, and lists those with the orders, files and signatures
+ * that are gone. Idempotent. Erasures must be reapplied afterwards.
  */
 export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<Undone[]> => {
   const undone: Undone[] = [];
@@ -55,5 +56,5 @@ export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<
     const text = lostText(endings.get(order.id), (uses.get(order.id)?.length ?? 0) > 0);
     undone.push({ ...order, kind: 'order', reapplied: false, text });
   }
-  return undone;
+  return [...undone, ...(await listLostEvidence(deps.db, backlog))];
 };

@@ -1,0 +1,239 @@
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { mintToken } from '../../../sandbox/token.ts';
+import { type Installation, type Outcome, openInstallation } from '../../../test/recovery/installation.ts';
+import { openSnapshots, type Snapshots } from '../../../test/recovery/snapshots.ts';
+import { type AreaClient, applyMandates, areaClient } from '../../../test/recovery/stored-desk.ts';
+import { type Desk, openDesk } from '../../../test/services/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { newSecrets } from '../../platform/security/installation-secrets.ts';
+import type { Reconciliation } from './reconciliation.ts';
+
+const party = (number: number) => ({ cnpj: cnpjNumber(number), cpf: cpfNumber(number) });
+const [reserved, signing, proposed, former] = [party(1), party(2), party(3), party(4)];
+const joint = party(10);
+const [headOffice, branch] = [
+  { cnpj: '11222333000181', cpf: cpfNumber(5) },
+  { cnpj: '11222333000262', cpf: cpfNumber(6) },
+];
+/** Erased before and after the rotation of PERSON_ID_KEY. */
+const [erasedFirst, erasedLater] = [cpfNumber(7), cpfNumber(8)];
+
+const companyOf = ({ cnpj, cpf }: typeof branch, terms: object = {}, others: object[] = []) => ({
+  cnpj,
+  name: `Empresa ${cnpj} Ltda`,
+  rules: [{ power: '*', signers: [{ diretor: 1 }] }],
+  people: [{ cpf, name: 'Helena Prado', role: 'diretor', ...terms }, ...others],
+});
+
+const prohibition = {
+  power: '*',
+  forbid: true,
+  review: true,
+  text: 'Vedados os atos estranhos ao objeto social.',
+};
+
+const subscription = '/v1/mandates/worklist/subscription';
+
+describe('a restore to before later acts', () => {
+  let site: Installation;
+  let snapshots: Snapshots;
+  let desk: Desk;
+  let area: AreaClient;
+  let staff: string;
+  let reconciliation: Reconciliation;
+  let early: Record<'statement' | 'unconfirmed', Outcome>;
+  const ids = { change: '', silence: '', signed: '', open: '' };
+
+  const tokenOf = async (scope: string): Promise<string> =>
+    (await mintToken({ issuer: desk.sandbox.issuer, area: 'JUR01', isStored: true, scope })).token;
+
+  const start = async (): Promise<void> => {
+    const database = { pool: site.pool(), url: snapshots.url(), drop: async () => {} };
+    const env = { ...site.env, PARTNERS_URL: '', SMTP_URL: 'smtp://127.0.0.1:1' };
+    desk = await openDesk({ env, database });
+    area = await areaClient(desk);
+    staff = await tokenOf(
+      'orders:read orders:write orders:review mandates:read mandates:write ops:read ops:write',
+    );
+  };
+
+  const call = async <Body>(method: string, path: string, body?: object): Promise<Body> => {
+    const response = await desk.call<Body>(method, path, { as: staff, body });
+    expect(response.status, response.text).toBeLessThan(300);
+    return response.body;
+  };
+
+  /** Answers whether the prohibition applies to an order of this amount, and keeps the answer. */
+  const review = async (amountCents: number, outcome: string): Promise<void> => {
+    const { orderKey } = await area.order(reserved, amountCents);
+    const path = `/v1/orders/${orderKey}/review`;
+    const { questions } = await call<{ questions: { rule: string }[] }>('GET', path);
+    await call('POST', path, {
+      reason: 'Conferido com a ata do conselho.',
+      evidence: 'Ata 12',
+      settlements: [{ kind: 'rule', party: 0, rule: questions[0]?.rule, outcome }],
+      keep: {
+        until: new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10),
+        upToCents: amountCents,
+      },
+    });
+    await desk.until(orderKey, ({ waiting }) => waiting === null, { as: staff });
+  };
+
+  const prepare = async (): Promise<void> => {
+    const ended = { name: 'Caio Antigo', role: 'diretor', until: '2020-01-01' };
+    await applyMandates(site, {
+      areas: [{ id: 'JUR01', name: 'Jurídico', notify: false }],
+      companies: [
+        ...[signing, proposed, headOffice, branch].map((each) => companyOf(each)),
+        {
+          ...companyOf(joint, {}, [{ cpf: cpfNumber(11), name: 'Rui Lima', role: 'diretor' }]),
+          rules: [{ power: '*', signers: [{ diretor: 2 }] }],
+        },
+        { ...companyOf(reserved), rules: [...companyOf(reserved).rules, prohibition] },
+        companyOf(
+          former,
+          {},
+          [erasedFirst, erasedLater].map((cpf) => ({ cpf, ...ended })),
+        ),
+      ],
+    });
+    await start();
+    await review(100, 'does_not_apply');
+    ids.signed = (await area.order(signing)).orderKey;
+    ids.open = (await area.order(joint)).orderKey;
+    await site.pool().query(
+      `INSERT INTO acessos_dados (acesso_id, cliente_id, solicitante, tabela, finalidade, motivo, ate, pedido_em)
+       VALUES ('acs_1', 'portal', 'ana', 'gold.envelopes', 'auditoria', 'Conferência', now() + interval '1 day', now())`,
+    );
+    await call('PUT', subscription, { email: 'ana@banco.example', days: 30 });
+    const records = { companies: [companyOf({ ...proposed, cpf: cpfNumber(9) })] };
+    ({ id: ids.change } = await call<{ id: string }>('POST', '/v1/mandates/changes', {
+      records,
+      reason: 'Novo diretor eleito.',
+    }));
+    const silence = { match: { name: 'WorkerGone' }, hours: 24, reason: 'Manutenção' };
+    const made = await call<{ id: string }>('POST', '/v1/silences', silence);
+    ids.silence = made.id;
+    await desk.close();
+  };
+
+  const takeAway = async (): Promise<void> => {
+    await start();
+    await review(200, 'applies');
+    expect((await area.order(reserved)).verdict).toBe('no_quorum');
+    await call('DELETE', subscription);
+    await call('POST', `/v1/mandates/changes/${ids.change}/reject`, { reason: 'A ata é falsa.' });
+    await call('DELETE', `/v1/silences/${ids.silence}`);
+    const upload = await fetch(`${desk.url}/v1/orders/${ids.signed}/papers?name=contrato.pdf`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${staff}`, 'content-type': 'application/octet-stream' },
+      body: '%PDF-1.7\n%%EOF\n',
+    });
+    expect(upload.status, await upload.text()).toBe(201);
+    await area.sign(ids.signed, signing);
+    await area.sign(ids.open, joint);
+    await site.pool().query(`UPDATE acessos_dados SET situacao = 'recusado', decidido_por = 'rui'`);
+    await desk.close();
+    await applyMandates(site, { companies: [{ ...companyOf(headOffice), active: false }] });
+    await site.lastro('erase', erasedFirst, '--reference', 'LGPD-1');
+    const { PERSON_ID_KEY, LINK_SECRET } = await newSecrets();
+    Object.assign(site.env, {
+      PERSON_ID_KEY,
+      LINK_SECRET,
+      PREVIOUS_PERSON_ID_KEYS: site.env['PERSON_ID_KEY'],
+    });
+    for (const name of ['PERSON_ID_KEY', 'LINK_SECRET'])
+      expect((await site.attempt('secrets', 'accept', name)).exitCode).toBe(0);
+    await site.lastro('erase', erasedLater, '--reference', 'LGPD-2');
+  };
+
+  beforeAll(async () => {
+    site = await openInstallation();
+    snapshots = await openSnapshots(site);
+    await prepare();
+    const restore = await snapshots.take();
+    await takeAway();
+    await restore();
+    early = {
+      statement: await site.attempt(
+        'mandates',
+        'statement',
+        headOffice.cnpj,
+        '--out',
+        join(site.folder, 'a.xlsx'),
+      ),
+      unconfirmed: await site.attempt('mandates', 'unconfirmed'),
+    };
+    const result = await site.lastro<{ reconciliation: Reconciliation }>(
+      'database',
+      'restored',
+      '--reason',
+      'test',
+    );
+    reconciliation = result.reconciliation;
+    await start();
+  }, 240_000);
+
+  afterAll(async () => {
+    await desk?.close();
+    await snapshots?.close();
+    await site?.close();
+  });
+
+  it('signs no statement, and does not call all records confirmed, before anything has noticed the restore', () => {
+    const refused = { exitCode: 1, error: expect.stringContaining('lastro database restored') };
+    expect(early).toMatchObject({ statement: refused, unconfirmed: refused });
+  });
+
+  it('gives no quorum to a branch whose head office was closed', async () => {
+    expect((await area.order(branch)).waiting?.reason).toBe('waiting_partner');
+  });
+
+  it('does not reuse a kept answer that a newer one contradicted', async () => {
+    expect((await area.order(reserved)).waiting?.reason).toBe('needs_review');
+  });
+
+  it('leaves a rejected change rejected', async () => {
+    expect(await call('GET', `/v1/mandates/changes/${ids.change}`)).toMatchObject({ status: 'rejected' });
+  });
+
+  it('leaves a cancelled subscription cancelled', async () => {
+    expect(await call('GET', subscription)).toMatchObject({ subscription: null });
+  });
+
+  it('leaves an ended silence ended', async () => {
+    expect(JSON.stringify(await call('GET', '/v1/silences'))).not.toContain(ids.silence);
+  });
+
+  it('lists the lost file of a signed order', () => {
+    expect(reconciliation.undone.filter(({ id }) => id === ids.signed)).toMatchObject([
+      { reapplied: true, text: 'signed' },
+      { area: 'JUR01', reapplied: false, text: expect.stringContaining('upload it again') },
+    ]);
+  });
+
+  it('lists an open order that has lost a signature', () => {
+    expect(reconciliation.undone.filter(({ id }) => id === ids.open)).toMatchObject([
+      { area: 'JUR01', reapplied: false, text: 'received signatures; report them again' },
+    ]);
+  });
+
+  it('leaves a denied request for personal columns denied', async () => {
+    expect((await site.pool().query('SELECT situacao FROM acessos_dados')).rows).toEqual([
+      { situacao: 'recusado' },
+    ]);
+  });
+
+  it('reapplies erasures from before and after a rotation of PERSON_ID_KEY', async () => {
+    expect(reconciliation.erasures.references).toEqual(['LGPD-1', 'LGPD-2']);
+    const { rows } = await site.pool().query('SELECT conteudo FROM versoes_mandato');
+    expect(JSON.stringify(rows)).not.toMatch(new RegExp(`${erasedFirst}|${erasedLater}|Caio`));
+  });
+
+  it('does not list as lost a change that the erasures have made again', async () => {
+    expect(reconciliation.undone.filter(({ id }) => id === former.cnpj)).toEqual([]);
+    expect((await area.order(former)).verdict).toBe('quorum');
+  });
+});

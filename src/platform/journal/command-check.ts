@@ -1,0 +1,19 @@
+import { type CliContext, withOpened } from '../cli/context.ts';
+import { ExpectedError } from '../cli/errors.ts';
+import { openConfiguredStore } from '../store/configured-store.ts';
+import { isBehind } from './state.ts';
+
+/** Compares a command's database with the store. After a restore, no API or worker may have done so yet. */
+export const detectRestore = async (context: CliContext): Promise<boolean> => {
+  const db = await context.postgres();
+  return withOpened(openConfiguredStore(context.config()), ({ store }) => isBehind({ db, store }));
+};
+
+/** For commands that vouch for what is on record. @throws ExpectedError if a restore awaits reconciliation */
+export const requireReconciled = async (context: CliContext): Promise<void> => {
+  if (await detectRestore(context))
+    throw new ExpectedError(
+      'the database is older than the object store, so it may lack changes to mandates. Run `lastro database restored --reason TEXT` first; see docs/runbooks/database-behind.md',
+      1,
+    );
+};
