@@ -35,7 +35,7 @@ const prohibition = {
 
 const subscription = '/v1/mandates/worklist/subscription';
 
-describe('a restore to before later acts', () => {
+describe('two restores to before later acts', () => {
   let site: Installation;
   let snapshots: Snapshots;
   let desk: Desk;
@@ -153,8 +153,10 @@ describe('a restore to before later acts', () => {
     site = await openInstallation();
     snapshots = await openSnapshots(site);
     await prepare();
-    const restore = await snapshots.take();
+    const [restoreFirst, restore] = [await snapshots.take(), await snapshots.take()];
     await takeAway();
+    await restoreFirst();
+    await site.lastro('database', 'restored', '--reason', 'first');
     await restore();
     early = {
       statement: await site.attempt(
