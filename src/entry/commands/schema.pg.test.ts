@@ -9,7 +9,7 @@ import { openDesk, orderOf } from '../../../test/services/desk.ts';
 import { testDatabase } from '../../../test/services/postgres.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { ensureEpoch } from '../../platform/postgres/epochs.ts';
-import { openPool } from '../../platform/postgres/pool.ts';
+import { openPool, transaction } from '../../platform/postgres/pool.ts';
 import { openCommandPostgres } from './postgres.ts';
 import { register } from './schema.ts';
 
@@ -98,14 +98,19 @@ it('grants rights on tables in a schema other than public, where epochs and the 
   opened.defer(desk.close);
   expect(await desk.decide(orderOf('alone'))).toMatchObject({ verdict: 'quorum' });
   expect(await ensureEpoch(pool, { by: 'plantão', reason: 'restore' })).toBe(2);
-  await pool.query(
-    `INSERT INTO iceberg_tables (catalog_name, table_namespace, table_name)
-     VALUES ('lastro', 'ordens', 'ordens_arquivadas')`,
+  // The running desk may have moved the order's entry to a segment already.
+  const placed = await pool.query(
+    `SELECT FROM journal_entries WHERE kind = 'desk.placed'
+     UNION SELECT FROM journal_segments WHERE starts_with(segment_id, 'recent/')`,
   );
-  expect((await pool.query('SELECT kind FROM journal_entries ORDER BY kind')).rows).toEqual([
-    { kind: 'archive.table' },
-    { kind: 'desk.placed' },
-  ]);
+  expect(placed.rowCount).toBe(1);
+  await transaction(pool, async (tx) => {
+    await tx.query(
+      `INSERT INTO iceberg_tables (catalog_name, table_namespace, table_name)
+       VALUES ('lastro', 'ordens', 'ordens_arquivadas')`,
+    );
+    expect((await tx.query(`SELECT FROM journal_entries WHERE kind = 'archive.table'`)).rowCount).toBe(1);
+  });
   await expect(pool.query('DELETE FROM trilha_auditoria')).rejects.toThrow('permission denied');
   const { rows: boundToPublic } = await admin.query(
     `SELECT proname FROM pg_proc WHERE pronamespace = $1::regnamespace AND proconfig::text LIKE '%public%'`,
