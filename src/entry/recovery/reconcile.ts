@@ -127,8 +127,10 @@ const eraseAgain = async (journal: Journal, backlog: Backlog, replayed: readonly
   const unconfirmed = async () => new Set((await listUnconfirmed(journal.db)).map(({ key }) => key));
   const before = await unconfirmed();
   const erasures = await replayErasures(journal, backlog);
-  const released = before.difference(await unconfirmed());
-  return { erasures, undone: replayed.filter(({ kind, id }) => kind !== 'mandate' || !released.has(id)) };
+  const after = await unconfirmed();
+  const isReleased = ({ kind, id }: Undone): boolean =>
+    kind === 'mandate' && before.has(id) && !after.has(id);
+  return { erasures, undone: replayed.filter((change) => !isReleased(change)) };
 };
 
 /**
