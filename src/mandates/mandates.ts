@@ -5,6 +5,7 @@ export { parseOption } from './commands/options.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
 export { amount as amountSchema, centsOf, cnpj as cnpjSchema } from './model/fields.ts';
 export { withPrecedence } from './model/precedence.ts';
+export { isRevoked } from './model/terms.ts';
 export { readAreaNames } from './records/reference-routes.ts';
 export { guardUnconfirmed } from './restore/guard.ts';
 export { replayMandates } from './restore/replay.ts';

@@ -41,6 +41,17 @@ export const officesOf = (members: readonly Membership[]): Office[] =>
     }),
   );
 
+/** Whether a person has been revoked by an instant, and has held no office since, nor will. */
+export const isRevoked = (
+  { person, revokedAt = [] }: { person: string; revokedAt?: readonly string[] | undefined },
+  groups: readonly { members: readonly Membership[] }[],
+  at: number,
+): boolean => {
+  const last = Math.max(...revokedAt.map(Date.parse).filter((time) => time <= at));
+  const offices = groups.flatMap(({ members }) => officesOf(members.filter((one) => one.person === person)));
+  return Number.isFinite(last) && offices.every(({ end }) => end <= last);
+};
+
 /** Cuts a span wherever an office begins or ends, and merges adjacent pieces that have the same value. */
 export const timeline = <Value>(
   within: Span,

@@ -1,6 +1,7 @@
 import type { JobContext } from '../../platform/jobs/jobs.ts';
 import { type NotificationDeps, type NotificationJob, notifyParticipants } from '../assembly/notification.ts';
 import { markAffectedOrders } from '../changes/affected.ts';
+import { withoutDeparted } from '../changes/departed.ts';
 import { type RevalidationDeps, revalidate } from './revalidation.ts';
 
 /**
@@ -12,8 +13,10 @@ export const runNotificationJob = async (
   job: NotificationJob,
   context: Pick<JobContext, 'signal'>,
 ): Promise<void> => {
-  const { orderKey, requestId } = job;
+  const { orderKey, requestId, reminder } = job;
   await markAffectedOrders(deps.db);
   await revalidate(deps, orderKey, { author: 'lastro', requestId, cause: 'notification' });
-  await notifyParticipants(deps, job, context);
+  if (reminder?.template !== 'quorum_missing') return notifyParticipants(deps, job, context);
+  const people = await withoutDeparted(deps.db, { orderKey, people: reminder.people, at: deps.clock() });
+  await notifyParticipants(deps, { ...job, reminder: { ...reminder, people } }, context);
 };

@@ -2,6 +2,7 @@ import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { notificationQueue } from '../assembly/notification.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import { markAffectedOrders } from '../changes/affected.ts';
+import { withoutDeparted } from '../changes/departed.ts';
 import { conflict } from '../conflicts.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { getOrder } from '../view/find-orders.ts';
@@ -47,13 +48,16 @@ export const remind = async (deps: CertifyingDeps, reader: Reader, orderKey: str
     await revalidate(deps, orderKey, { ...actor, cause: 'reminder' });
     order = await getOrder(deps, reader, orderKey);
   }
+  const reminded = remindedPeople(order);
+  const people = isRefused
+    ? await withoutDeparted(deps.db, { orderKey, people: reminded, at: deps.clock() })
+    : reminded;
   await transaction(deps.db, async (tx) => {
     const locked = await readSigning(tx, orderKey, { lock: true });
     if (!isRefused) {
       assertAwaiting(locked);
       assertNotHeld(locked);
     }
-    const people = remindedPeople(order);
     if (people.length === 0)
       throw conflict('nobody_to_notify', 'No representative can sign or fix what prevents the quorum.');
     const at = deps.clock();

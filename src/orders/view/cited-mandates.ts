@@ -6,11 +6,13 @@ import type { StoredParty } from './stored-parties.ts';
 
 export type CitingEvidence = { query: string; sha256: string; citations: CitedMandate[] | null };
 
+/** SQL condition: the evidence `p` is a powers response from stored mandates. */
+export const isFromStoredPowersSql = `p.parceiro = 'powers' AND starts_with(p.corpo, '{"source":"mandates","versions":')`;
+
 /** The powers responses of the order `e` that came from stored mandates, as a JSON array of `CitingEvidence`. */
 export const citingEvidenceSql = `to_json(ARRAY(
   SELECT json_build_object('query', p.consulta, 'sha256', p.hash_sha256, 'citations', p.corpo::json->'citations')
-  FROM evidencias p WHERE p.envelope_id = e.envelope_id AND p.parceiro = 'powers'
-    AND starts_with(p.corpo, '{"source":"mandates","versions":')))`;
+  FROM evidencias p WHERE p.envelope_id = e.envelope_id AND ${isFromStoredPowersSql}))`;
 
 /** Returns the records that decided a party: those of the response that its certificate names. */
 export const readCitedMandates = (

@@ -1,4 +1,4 @@
-import type { MandateProvenance } from '../../mandates/mandates.ts';
+import { isRevoked, type MandateProvenance } from '../../mandates/mandates.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { DecisionToExplain, Explained, Language } from '../../quorum/quorum.ts';
@@ -116,7 +116,7 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice): Promise<OrderView> 
 
 /**
  * Returns the recipients of a reminder: signers who have not signed yet or, without a quorum, people whose
- * impediment can be fixed.
+ * impediment can be fixed. Somebody who was revoked no longer speaks for the company, and is not told of its orders.
  */
 export const remindedPeople = ({
   verdict,
@@ -125,10 +125,14 @@ export const remindedPeople = ({
 }: Pick<OrderView, 'verdict' | 'parties' | 'signing'>): string[] => {
   if (signing?.hold) return [];
   if (verdict === 'no_quorum') {
-    const steps = parties.flatMap(({ presentation }) =>
-      presentation.remedies.flatMap((remedy) => remedy.steps),
-    );
-    return [...new Set(steps.flatMap(({ person }) => person ?? []))];
+    const people = parties.flatMap(({ presentation, input }) => {
+      const { groups, at, context } = input as QuorumInput;
+      const revocations = (context?.revocations ?? {}) as Record<string, string[]>;
+      return presentation.remedies
+        .flatMap(({ steps }) => steps.flatMap(({ person }) => person ?? []))
+        .filter((person) => !isRevoked({ person, revokedAt: revocations[person] }, groups, Date.parse(at)));
+    });
+    return [...new Set(people)];
   }
   if (signing?.state !== 'awaiting_signatures') return [];
   const open = signing.outdated
