@@ -42,7 +42,7 @@ export const statementCommand = async (
     keys: await loadSigningKeys({ ...signingKeysFile(config), createIfAbsent: false }),
     documentSigner: () => openSigner(config),
   };
-  const { file } = await issueStatement(deps, asked, { by: `local:${localUser()}` }).catch(
+  const { file } = await issueStatement(deps, asked, { by: `local:${localUser()}`, isClient: false }).catch(
     (error: unknown) => {
       throw error instanceof Problem ? new ExpectedError(error.message, 1) : error;
     },

@@ -48,6 +48,8 @@ type Input = {
   overview: Pick<CompanyView, 'mergedSigning' | 'isWhole'>;
   names: Names;
   versions: readonly CitedVersion[];
+  /** A client is not told who at the bank approved a version. */
+  isClient: boolean;
 };
 
 const citationOf = (
@@ -140,19 +142,19 @@ const recordSections = (company: Company, at: Date, keyNames: Names): Section[] 
   ];
 };
 
-const versionSection = (versions: readonly CitedVersion[]): Section => ({
+const versionSection = ({ versions, isClient }: Input): Section => ({
   title: 'Versões do cadastro',
   columns: [
     ['Empresa', 0.24],
     ['Versão', 0.26],
     ['Registrada em', 0.22],
-    ['Aprovada por', 0.28],
+    [isClient ? 'Registrada por' : 'Aprovada por', 0.28],
   ],
   rows: versions.map(({ cnpj, version, since, approver, isLater }) => [
     cnpjWords(cnpj),
     `Versão ${version}${isLater ? ', só quanto a datas' : ''}`,
     instantWords(since),
-    approver ?? 'Sem aprovador: aplicada por um operador',
+    isClient ? 'O banco' : (approver ?? 'Sem aprovador: aplicada por um operador'),
   ]),
 });
 
@@ -196,7 +198,7 @@ export const statementOf = (input: Input): Statement => {
         title: `${one.title} de ${holding.name}`,
       })),
     ),
-    versionSection(input.versions),
+    versionSection(input),
   ];
   const reading =
     moment.reading === 'known' ? 'Conforme o que se sabe na emissão' : 'Conforme o cadastro naquele dia';

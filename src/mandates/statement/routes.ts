@@ -3,7 +3,7 @@ import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { principalOf } from '../../platform/http/server.ts';
-import { requireCompany } from '../changes/access.ts';
+import { isStaff, requireCompany } from '../changes/access.ts';
 import { downloadResponse, sendDownload } from '../download.ts';
 import { cnpj, day } from '../model/fields.ts';
 import { readingSchema } from '../view/schema.ts';
@@ -27,7 +27,7 @@ export const addStatementRoute = (app: App, deps: StatementDeps): void => {
         operationId: 'getPowersStatement',
         summary: "Download a signed statement of a company's powers on a day",
         description:
-          "In Portuguese, with instruments, clauses, versions and approvers. `lastro quorum verify` checks it offline. A client's token gets only its own company.",
+          "In Portuguese, with instruments, clauses, versions and approvers. `lastro quorum verify` checks it offline. A client's token gets only its own company, without the approvers.",
       },
       { serialPerClient: true },
     ),
@@ -37,7 +37,12 @@ export const addStatementRoute = (app: App, deps: StatementDeps): void => {
       const { name, file } = await issueStatement(
         deps,
         { ...request.params, ...request.query },
-        { by: principal.subject, caller: callerKey(principal), requestId: request.id },
+        {
+          by: principal.subject,
+          isClient: !isStaff(principal),
+          caller: callerKey(principal),
+          requestId: request.id,
+        },
       );
       return sendDownload(reply, name, request.query.format, file);
     },

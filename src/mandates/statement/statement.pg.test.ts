@@ -11,6 +11,7 @@ import { openZip } from '../../platform/files/zip.ts';
 import { loadCommands } from '../../quorum/cli.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { ChangeView, CompanyView } from '../view/schema.ts';
+import { ruleEffectWords } from './words.ts';
 
 let desk: MandatesDesk;
 let staff: string;
@@ -172,6 +173,21 @@ describe('a statement of powers', () => {
       [cnpjNumber(2)],
     );
     expect(rowCount).toBe(1);
+  });
+
+  it.skipIf(!hasPoppler)('does not name the approver to a client (needs pdftotext)', async () => {
+    const { token } = await mintToken({ issuer: desk.sandbox.issuer, client: cnpj, scope: 'mandates:read' });
+    const text = (await pagesOf((await download('', token)).file)).join(' ');
+    expect(text).toContain('Versão 1');
+    expect(text).not.toMatch(/staff-bank|Sem aprovador/);
+  });
+
+  it('gives a standard clause in its own words, with amounts in reais', () => {
+    const given = { procuradores: 'gerente', porAto: '1000.00', porMes: 5000 };
+    const words = ruleEffectWords({ power: '*', template: 'procurador-com-alcada', with: given }, {});
+    expect(words).toMatch(
+      /^“Procurador isoladamente, .*cargo gerente; Alçada por ato: R\$\s1\.000,00; .*5\.000,00$/,
+    );
   });
 
   it('is refused for a future day, and while a restore has undone a change', async () => {

@@ -95,7 +95,11 @@ const signedWorkbook = async (
 export const issueStatement = async (
   deps: StatementDeps,
   { cnpj, day: given, reading, format }: Asked,
-  { caller = '', ...requester }: { by: string; caller?: string; requestId?: string },
+  {
+    caller = '',
+    isClient,
+    ...requester
+  }: { by: string; isClient: boolean; caller?: string; requestId?: string },
 ): Promise<{ name: string; file: Buffer }> => {
   const { db, bank } = deps;
   const now = deps.clock();
@@ -112,6 +116,7 @@ export const issueStatement = async (
     records,
     moment,
     bank,
+    isClient,
     issuedAt: now,
     overview: await overviewOf(records.own, records.holdings, moment.at, caller),
     names: await readKeyNames(db),

@@ -1,5 +1,6 @@
+import { listTemplates } from '../../quorum/quorum.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
-import { centsOf } from '../model/fields.ts';
+import { amount as amountField, centsOf } from '../model/fields.ts';
 import { type Company, type MandateRule, type Representative, signersOf } from '../model/schema.ts';
 import type { CompanyView, EntryState } from '../view/schema.ts';
 import { dayWords } from '../view/words.ts';
@@ -172,22 +173,30 @@ const alternativeWords = (given: NonNullable<MandateRule['signers']>[number], na
     .join(', ');
 };
 
-export const ruleEffectWords = (rule: MandateRule, names: Names): string => {
-  const parameters = Object.entries(rule.with ?? {}).map(
-    ([name, value]) => `${name}: ${Array.isArray(value) ? named(value, names) : value}`,
-  );
-  return sentence(
+const templateWords = ({ template, with: given = {} }: MandateRule, names: Names): string[] => {
+  const found = listTemplates().find(({ id }) => id === template);
+  if (!found) return [];
+  const parameters = found.parameters.flatMap(({ name, kind, label }) => {
+    const value = given[name];
+    if (value === undefined) return [];
+    if (kind === 'cents') return `${label}: ${reais(amountField.parse(String(value)))}`;
+    if (kind === 'people') return `${label}: cargo ${value}`;
+    return `${label}: ${Array.isArray(value) ? named(value, names) : value}`;
+  });
+  return [`“${found.clause.replace(/\.$/, '')}”`, ...parameters];
+};
+
+export const ruleEffectWords = (rule: MandateRule, names: Names): string =>
+  sentence(
     [
       rule.signers?.map((one) => alternativeWords(one, names)).join('; ou '),
-      rule.template && `cláusula “${rule.template.replaceAll('-', ' ')}”`,
-      ...parameters,
+      ...templateWords(rule, names),
       rule.forbid && `proibido${rule.unless ? `, salvo com ${named(rule.unless, names)}` : ''}`,
       rule.review && 'um revisor lê a cláusula',
       rule.needs && `sempre com ${named(rule.needs, names)}`,
     ],
     '; ',
   );
-};
 
 export const approvalScopeWords = (
   approval: NonNullable<Company['approvals']>[number],
