@@ -1,5 +1,5 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { endOfDay } from '../../shared/local-days.ts';
+import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import { earliest, type Term, termOf } from '../model/instruments.ts';
 import { grantOf, grantTermOf } from '../model/members.ts';
 import type { Company, Instrument, Representative } from '../model/schema.ts';
@@ -62,6 +62,15 @@ export const endsOf = (company: Company): End[] => {
     ...approvals.flatMap((approval, index) => plain('approval', index, termOf(company, approval))),
   ].sort((one, other) => Date.parse(one.at) - Date.parse(other.at));
 };
+
+/** The beginnings of prohibitions and of clauses in words. Each ends what the other rules allowed until then. */
+export const restrictionStartsOf = (company: Company): End[] =>
+  (company.rules ?? []).flatMap((rule, index): End[] => {
+    const { from } = termOf(company, rule);
+    if (from === undefined || !(rule.forbid || (rule.review && !rule.addsSigners))) return [];
+    const at = startOfDay(from);
+    return [{ kind: 'rule', index, at, day: lastDayOf(at), isRevocation: false }];
+  });
 
 /** What ends, in the record's own words.  */
 export const subjectOf = (

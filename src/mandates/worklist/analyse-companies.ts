@@ -6,7 +6,7 @@ import { lookAheadDays } from '../analysis/tasks.ts';
 import { addDays, earliest } from '../model/instruments.ts';
 import { mandateOf } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
-import { type End, endsOf } from '../view/ends.ts';
+import { type End, endsOf, restrictionStartsOf } from '../view/ends.ts';
 import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
 
 export type AnalysisDeps = {
@@ -49,14 +49,20 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   const horizon = addDays(today, horizonDays);
   const isNear = ({ day }: End): boolean => day >= today && day <= horizon;
   const own = endsOf(records.own.content);
-  const all = [...own, ...[...records.holdings.values()].flatMap(({ content }) => endsOf(content))];
+  const ofHoldings = [...records.holdings.values()].flatMap(({ content }) => [
+    ...endsOf(content),
+    ...restrictionStartsOf(content),
+  ]);
+  const all = [...own, ...restrictionStartsOf(records.own.content), ...ofHoldings];
   const next = earliest(...all.filter(({ day }) => day > horizon).map(({ day }) => day));
   const due = next && addDays(next, -lookAheadDays);
   // The end of an approval sends orders to review, which is no loss of quorum.
   const decisive = all.filter((end) => isNear(end) && end.kind !== 'approval');
   const ends = [...new Set(decisive.map(({ at }) => at))];
   const loses = ends.length > 0 ? await findLosses(deps, records, { ends, now }) : () => false;
-  const lapses = own.filter(isNear).map(({ day, kind, index, at }) => ({
+  // What was revoked earlier today must not read as valid until tonight.
+  const ahead = own.filter((end) => isNear(end) && new Date(end.at) > now);
+  const lapses = ahead.map(({ day, kind, index, at }) => ({
     list: 'lapses',
     day,
     kind,
@@ -66,7 +72,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   const losses = [...Map.groupBy(decisive, ({ day }) => day)].flatMap(([day, ofDay]) => {
     const outcomes = ofDay.map(({ at }) => loses(at));
     if (outcomes.every((outcome) => outcome === false)) return [];
-    const kind = ofDay.some((end) => own.includes(end)) ? 'quorum' : 'holding';
+    const kind = ofDay.every((end) => ofHoldings.includes(end)) ? 'holding' : 'quorum';
     return [{ list: 'quorum', day, kind, ref: '', loses_quorum: outcomes.includes(true) || null }];
   });
   const isUnknown = ends.some((at) => loses(at) === null);

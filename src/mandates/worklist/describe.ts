@@ -16,7 +16,7 @@ export const kindWords: Record<WorkItem['kind'], string> = {
   rule: 'Regra',
   approval: 'Aprovação',
   kept_answer: 'Resposta guardada de revisão',
-  quorum: 'Fim de mandato, instrumento ou regra',
+  quorum: 'Fim de poderes ou início de restrição',
   holding: 'Fim de poderes em empresa que a representa',
   change: 'Alteração à espera de aprovação',
   document: 'Documento enviado pela empresa',

@@ -241,4 +241,20 @@ describe('the work list', () => {
     await analyse(now);
     expect(await read()).toEqual([0, ['Distante']]);
   });
+
+  it('lists a quorum lost to a future prohibition, and no lapse for what is already revoked', async () => {
+    const rules = [
+      { power: '*', signers: [{ diretor: 1 }] },
+      { power: 'sign_guarantee', forbid: true, instrument: 'ata' },
+    ];
+    const people = [person(8, 'Iara Luz'), person(9, 'Juca Paz', { revokedAt: new Date().toISOString() })];
+    const instruments = [{ id: 'ata', kind: 'ata', from: inDays(8) }];
+    await desk.apply({ companies: [company(9, 'Vedada', people, { instruments, rules })] });
+    await analyse();
+    const days = async (list: string) =>
+      (await get(`list=${list}`)).body.items.flatMap(({ company: of, day }) =>
+        of?.name === 'Vedada' ? day : [],
+      );
+    expect([await days('quorum'), await days('lapses')]).toEqual([[inDays(7)], []]);
+  });
 });
