@@ -7,6 +7,7 @@ import { amount } from '../../src/mandates/model/fields.ts';
 import { companySchema, signersOf } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
 import {
+  addInstrument,
   choicesOf,
   companyFields,
   type EntryList,
@@ -246,5 +247,33 @@ describe('revoking and replacing', () => {
         instrument: 'p',
       },
     ]);
+  });
+
+  const withAna = (change: Partial<MandateRepresentative>): MandateCompany => ({
+    ...record,
+    people: record.people?.map((entry, index) => (index === 1 ? { ...entry, ...change } : entry)),
+  });
+
+  it('never postpones a revocation that is already set', () => {
+    const revokedAt = '2026-05-20T15:00:00.000Z';
+    const successor = { cpf: caio, name: 'Caio', role: 'procurador', from: '2026-06-01' };
+    const { people } = replaced(withAna({ revokedAt }), 1, { successor, now: new Date('2026-05-10') });
+    expect(people?.[1]?.revokedAt).toBe(revokedAt);
+  });
+
+  it('offers the acts that the office excludes, but no personal suspension and no instrument that has ended', () => {
+    const offered = (company: MandateCompany) => successorOf(viewOf(company), 1, '2026-05-10');
+    expect(offered(withAna({ suspended: ['sign_guarantee'] })).suspended).toEqual(['sign_guarantee']);
+    expect(offered(withAna({ suspended: true })).suspended).toBeUndefined();
+    const instruments = record.instruments?.map((one) => ({ ...one, until: '2026-04-30' }));
+    expect(offered({ ...record, instruments }).instrument).toBeUndefined();
+  });
+
+  it("does not give a removed instrument's identifier to a new one", () => {
+    const instruments = [{ id: 'instrumento-1', kind: 'procuracao' as const }];
+    const form = formOf(tables, { ...record, instruments });
+    const emptied = withInstrument(form, rowsIn(form.values, 'instruments')[0] as Row);
+    const [added] = recordOf(tables, addInstrument(tables, emptied, 'procuracao')).instruments ?? [];
+    expect(added?.id).toMatch(/^instrumento-\d{6}$/);
   });
 });

@@ -2116,6 +2116,7 @@ export type MandatePreview = {
   namedPowers: string[];
   gains: string[];
   loses: string[];
+  losesCosigner: string[];
   acts: {
     power: string | null;
     channel: string | null;

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { approve, box } from './companies.ts';
 import { as, button, inaccessible, page, verdict } from './fixture.ts';
+import { pdf } from './records.ts';
 
 const cnpj = cnpjNumber(43);
 const companyPage = `/empresas/${cnpj}`;
@@ -96,13 +97,22 @@ export const instrumentTests = (): void => {
     expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
   });
 
-  it('replaces an officer in one step', async () => {
+  it('replaces an officer in one step, with the minutes that appoint the successor', async () => {
     await as('Ana Moreira', companyPage);
     await button('Substituir Helena Prado (gerente geral)').click();
     await dialog().getByLabel('Nome', { exact: true }).fill('Rita Sales');
     await dialog().getByLabel('CPF').fill(cpfNumber(438));
+    await dialog().getByRole('switch', { name: 'A nomeação consta de um novo instrumento' }).click();
+    await dialog().getByLabel('Data do documento').fill('05/03/2025');
+    await dialog().locator('input[type=file]').first().setInputFiles(pdf('ata.pdf'));
+    await dialog().getByRole('option', { name: 'ata.pdf', selected: true }).waitFor({ state: 'attached' });
     await verdict('Rita Sales ganha poder de assinar; Helena Prado perde poder de assinar').waitFor();
+    expect(await inaccessible()).toEqual([]);
     await proposeAndApprove();
+    await page
+      .getByRole('row', { name: /^Ata de 05\/03\/2025.*Rita Sales$/ })
+      .getByRole('link')
+      .waitFor();
     await page.getByRole('row', { name: /Rita Sales, isoladamente/ }).waitFor();
     await page
       .getByRole('row', { name: /^Helena Prado/ })

@@ -13,8 +13,17 @@ export type ImpactRow = ActKind & {
   lost: string[][];
 };
 
-/** `gains`: people who can sign something that they could not, or with fewer others. `loses`: the reverse. */
-export type Impact = { rows: ImpactRow[]; gains: string[]; loses: string[]; isWhole: boolean };
+/**
+ * `gains`: people who can sign something that they could not, or with fewer others. `loses`: the reverse.
+ * `losesCosigner`: those of `loses` who lose only because somebody else's grant changes.
+ */
+export type Impact = {
+  rows: ImpactRow[];
+  gains: string[];
+  loses: string[];
+  losesCosigner: string[];
+  isWhole: boolean;
+};
 
 const maxInstants = 40;
 const listed = 20;
@@ -39,6 +48,18 @@ const smallestWith = (sets: readonly string[][]): ((person: string) => number) =
   return sizeOf;
 };
 
+/** Whether a person's restrictions or memberships differ between two cases. */
+const isChangedIn = (cases: readonly QuorumInput[]): ((person: string) => boolean) => {
+  const [before, after] = cases.map(({ people, groups }) => {
+    const held = Map.groupBy(
+      groups.flatMap(({ id, members }) => members.map((member) => ({ ...member, group: id }))),
+      ({ person }) => person,
+    );
+    return new Map(people.map((one) => [one.id, JSON.stringify([one, held.get(one.id) ?? []])]));
+  });
+  return (person) => before?.get(person) !== after?.get(person);
+};
+
 /** Replays every kind of act under the mandate before and after a change. */
 export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget): Impact => {
   const cases = [before, after];
@@ -47,13 +68,21 @@ export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget
   const gains = new Set<string>();
   const loses = new Set<string>();
   const seen = new Map<string, Set<string>>();
-  const rows = [];
+  const isChanged = isChangedIn(cases);
+  const losesOwn = new Set<string>();
+  const rows: { kind: ActKind; outcome: Omit<ImpactRow, keyof ActKind> }[] = [];
+  const result = (isWhole: boolean): Impact => ({
+    rows: mergeAmountRanges(rows),
+    gains: [...gains],
+    loses: [...loses],
+    losesCosigner: [...loses.difference(losesOwn)],
+    isWhole,
+  });
   let isWhole = instants.length <= maxInstants;
   for (const at of instants.slice(0, maxInstants))
     for (const ifApproved of readings)
       for (const { kind, act } of actsOf(cases)) {
-        if (!budget.hasTime())
-          return { rows: mergeAmountRanges(rows), gains: [...gains], loses: [...loses], isWhole: false };
+        if (!budget.hasTime()) return result(false);
         const asked = (input: QuorumInput) => caseFor(ifApproved ? withAllFacts(input) : input, act, at);
         const replayed = replayCase(asked(before), asked(after));
         if (!replayed) continue;
@@ -67,7 +96,11 @@ export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget
         const [sizeBefore, sizeAfter] = [smallestWith(replayed.before), smallestWith(replayed.after)];
         const change = (person: string) => sizeBefore(person) - sizeAfter(person);
         for (const person of new Set(gained.flat())) if (change(person) > 0) gains.add(person);
-        for (const person of new Set(lost.flat())) if (change(person) < 0) loses.add(person);
+        for (const set of lost)
+          for (const person of set.filter((one) => change(one) < 0)) {
+            loses.add(person);
+            if (isChanged(person) || !set.some(isChanged)) losesOwn.add(person);
+          }
         isWhole &&= replayed.isWhole && Math.max(gained.length, lost.length) <= listed;
         const outcome = {
           from: at === after.at ? null : at,
@@ -77,5 +110,5 @@ export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget
         };
         if (gained.length + lost.length > 0) rows.push({ kind, outcome });
       }
-  return { rows: mergeAmountRanges(rows), gains: [...gains], loses: [...loses], isWhole };
+  return result(isWhole);
 };

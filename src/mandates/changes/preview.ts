@@ -81,6 +81,7 @@ const noImpact: CompanyImpact = {
   namedPowers: [],
   gains: [],
   loses: [],
+  losesCosigner: [],
   acts: [],
   isWhole: true,
   findings: [],
@@ -268,6 +269,7 @@ const companyImpact = async (
     ),
     gains: impact?.gains.map(nameOf) ?? [],
     loses: impact?.loses.map(nameOf) ?? [],
+    losesCosigner: impact?.losesCosigner.map(nameOf) ?? [],
     acts: (impact?.rows ?? []).map((row) => ({
       ...row,
       from: row.from && dayInBrazil(new Date(row.from)),

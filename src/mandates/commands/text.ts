@@ -78,6 +78,7 @@ export const previewText = ({
   namedPowers,
   gains,
   loses,
+  losesCosigner,
   acts,
   findings,
   isWhole,
@@ -94,6 +95,7 @@ export const previewText = ({
     ),
     ...(gains.length > 0 ? [`  gain signing power: ${gains.join(', ')}`] : []),
     ...(loses.length > 0 ? [`  lose signing power: ${loses.join(', ')}`] : []),
+    ...(losesCosigner.length > 0 ? [`    only for lack of a co-signer: ${losesCosigner.join(', ')}`] : []),
     ...withoutRepeats(acts).flatMap((act) => [
       `  ${actText(act, allBut(namedPowers))}${act.from ? `, from ${act.from}` : ''}${act.ifApproved ? ', once approved' : ''}:`,
       ...act.gained.map((names) => `    can sign: ${names.join(' + ')}`),

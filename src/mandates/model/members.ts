@@ -63,6 +63,14 @@ export const grantsOf = (company: Company, { delegatedBy }: Representative): Rep
     .sort((one, other) => (orderOf(one) < orderOf(other) ? -1 : 1));
 };
 
+/** The terms that a sub-delegation could belong to. Those of the instruments that its own is delegated from prevail. */
+export const candidateGrantsOf = (company: Company, entry: Representative): Representative[] => {
+  const grants = grantsOf(company, entry);
+  const above = chainOf(company, entry.instrument).slice(1);
+  const cited = grants.filter(({ instrument }) => above.some(({ id }) => id === instrument));
+  return cited.length > 0 ? cited : grants;
+};
+
 /**
  * Returns the delegator's term that a sub-delegation belongs to, and the following term, which does not
  * revive the sub-delegation.
@@ -73,9 +81,7 @@ export const grantOf = (
 ): { grant: Representative | undefined; next: Representative | undefined } => {
   const grants = grantsOf(company, entry);
   if (grants.length < 2) return { grant: grants[0], next: undefined };
-  const above = chainOf(company, entry.instrument).slice(1);
-  const cited = grants.filter(({ instrument }) => above.some(({ id }) => id === instrument));
-  const candidates = cited.length > 0 ? cited : grants;
+  const candidates = candidateGrantsOf(company, entry);
   const { from = '' } = termOf(company, entry);
   const grant = candidates.findLast((one) => (termOf(company, one).from ?? '') <= from) ?? candidates[0];
   const later = grants.slice(grants.indexOf(grant as Representative) + 1);

@@ -3,7 +3,7 @@ import { sharedScope } from './binding-needs.ts';
 import { compile } from './compile.ts';
 import { roleId, roleStem } from './fields.ts';
 import { chainOf, termOf } from './instruments.ts';
-import { grantsOf, mandatoryPeople } from './members.ts';
+import { candidateGrantsOf, grantsOf, mandatoryPeople } from './members.ts';
 import { type Company, documentOf, type Issue, signersOf } from './schema.ts';
 import { bindTemplate } from './templates.ts';
 import { officesOf, spanOf } from './terms.ts';
@@ -68,7 +68,7 @@ const unnamedRoles = (company: Company): Warning[] => {
 
 const undatedDelegations = (company: Company): Warning[] =>
   (company.people ?? []).flatMap((entry, index): Warning[] => {
-    if (termOf(company, entry).from !== undefined || grantsOf(company, entry).length < 2) return [];
+    if (termOf(company, entry).from !== undefined || candidateGrantsOf(company, entry).length < 2) return [];
     const message = `the delegator has several terms in ${company.name}, so this sub-delegation belongs to the earliest; add "from" to choose`;
     return [{ code: 'delegation_undated', path: ['people', index, 'delegatedBy'], message }];
   });

@@ -68,6 +68,7 @@ export const previewExample: Preview = {
   namedPowers: [],
   gains: ['Helena Prado'],
   loses: [],
+  losesCosigner: [],
   acts: [{ ...anyAct, from: null, ifApproved: false, gained: [['Helena Prado']], lost: [] }],
   isWhole: true,
   findings: [],

@@ -217,6 +217,9 @@ export const previewSchema = z
     namedPowers: z.array(z.string()).describe('An act without a `power` covers every power except these.'),
     gains: z.array(z.string()).describe('People who gain a power, or need fewer co-signers.'),
     loses: z.array(z.string()),
+    losesCosigner: z
+      .array(z.string())
+      .describe("Those of `loses` who lose only because a co-signer's grant changes."),
     acts: z.array(
       z.object({
         ...actKind,

@@ -371,6 +371,8 @@ const findings: Names = {
     'Outra regra admite os mesmos signatários sem esta aprovação. Ela passa a ser exigida de todos, nos atos que as duas regras cobrem.',
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
   delegation_undated: 'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo.',
+  delegation_unlinked:
+    'Falta “Substabelecido por”. Sem isso, os limites e a revogação de quem substabelece não valem para esta pessoa.',
   capital_incomplete: 'Parte do capital está sem titular vigente, e continua contando para a maioria.',
   unread_restriction: 'Esta proibição manda as ordens para revisão.',
   rule_ended: 'Esta regra já venceu.',

@@ -29,7 +29,7 @@ const peopleWords = (people: readonly string[], one: string, many: string): stri
 
 /** Shows who gains and who loses signing power, and the lint findings. */
 export const Impact = ({
-  preview: { name, differences, gains, loses, acts, findings, isWhole, represents },
+  preview: { name, differences, gains, loses, losesCosigner, acts, findings, isWhole, represents },
   word = name,
 }: {
   preview: MandatePreview;
@@ -37,7 +37,11 @@ export const Impact = ({
 }) => {
   const effects = [
     ...peopleWords(gains, 'ganha poder de assinar', 'ganham poder de assinar'),
-    ...peopleWords(loses, 'perde poder de assinar', 'perdem poder de assinar'),
+    ...peopleWords(
+      loses.filter((one) => !losesCosigner.includes(one)),
+      'perde poder de assinar',
+      'perdem poder de assinar',
+    ),
   ];
   const unchanged = isWhole
     ? 'As combinações de assinatura não mudam'
@@ -55,6 +59,7 @@ export const Impact = ({
         title={effects.join('; ') || (acts.length > 0 ? 'Mudam as combinações de assinatura' : unchanged)}
         detail={[
           !isWhole && 'A lista é parcial: confira o que muda no cadastro.',
+          ...peopleWords(losesCosigner, 'perde um cossignatário.', 'perdem um cossignatário.'),
           undoesRevocation && 'Uma revogação é desfeita ou adiada.',
           changesApprovals && 'Mudam aprovações, que liberam ordens sem revisão.',
           isWhole && acts.length === 0 && differences.length > 0 && 'Confira o que muda no cadastro.',

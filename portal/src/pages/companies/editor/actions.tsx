@@ -95,11 +95,11 @@ const Replace = (props: DialogProps) => {
   const { index } = props.target;
   const { people = [], instruments = [] } = record;
   const [now] = useState(() => new Date());
-  const [person, setPerson] = useState(() => {
-    const offered = successorOf(props.view, index, isoDay(now));
-    return withValue({ ...openRow(successorFields, offered), stored: undefined }, 'name', '');
-  });
-  const [isNew, setNew] = useState(false);
+  const offered = successorOf(props.view, index, isoDay(now));
+  const [person, setPerson] = useState(() =>
+    withValue({ ...openRow(successorFields, offered), stored: undefined }, 'name', ''),
+  );
+  const [isNew, setNew] = useState(offered.instrument !== people[index]?.instrument);
   const [source, setSource] = useState(() =>
     newRow(instrumentFields, 1, { id: freeInstrumentId(instruments.map(({ id }) => id)), kind: 'ata' }),
   );
@@ -189,7 +189,7 @@ const Proposal = ({
     </>
   );
   return (
-    <Dialog opened onClose={onClose} closeOnClickOutside={false} size={620} title={title} actions={actions}>
+    <Dialog opened onClose={onClose} closeOnClickOutside={false} size={720} title={title} actions={actions}>
       <EditingContext value={{ choices: choicesOf(view.record, offered), upload }}>
         <Violations value={violations}>
           <Form id={form} send={send.run} className="stack entry-form">

@@ -84,10 +84,13 @@ export const formOf = (tables: Tables, record: MandateCompany): Row => openRow(c
 export const recordOf = (tables: Tables, form: Row): MandateCompany =>
   ({ cnpj: '', ...itemOf(companyFields(tables), form) }) as MandateCompany;
 
+/**
+ * A random identifier. The next free number could be that of a removed instrument, and past days would then be read
+ * with the new instrument's dates.
+ */
 export const freeInstrumentId = (taken: readonly string[]): string => {
-  let number = taken.length + 1;
-  while (taken.includes(`instrumento-${number}`)) number++;
-  return `instrumento-${number}`;
+  const id = `instrumento-${100_000 + Math.floor(Math.random() * 900_000)}`;
+  return taken.includes(id) ? freeInstrumentId(taken) : id;
 };
 
 export const addInstrument = (tables: Tables, form: Row, kind = ''): Row => {

@@ -35,18 +35,35 @@ export const endedWith = ({ record, states }: View, target: Target, after: State
   };
 };
 
-/** What belongs to the office, and so is offered for the successor: the role, the term's end and its restrictions. */
+/**
+ * What belongs to the office, and so is offered for the successor: the role, the term's end and its restrictions. An
+ * instrument that has ended is not offered, because a grant under it would never be in force.
+ */
 export const successorOf = ({ record, states }: View, index: number, today: string) => {
   const entry: Partial<MandateRepresentative> = record.people?.[index] ?? {};
-  const { role, upTo, limits, reservations, weight, delegatedBy, instrument, afterTerm, afterTermUntil } =
-    entry;
+  const { role, upTo, limits, reservations, weight, delegatedBy, afterTerm, afterTermUntil } = entry;
+  const cited = states.instruments[record.instruments?.findIndex(({ id }) => id === entry.instrument) ?? -1];
+  const instrument = cited?.state === 'expired' || cited?.state === 'revoked' ? undefined : entry.instrument;
+  // A list of acts narrows the office. A suspension from all acts concerns the person.
+  const suspended = Array.isArray(entry.suspended) ? entry.suspended : undefined;
   const until = states.people[index]?.until;
   const term = until &&
     until >= today && { until, ...(until === entry.until && { afterTerm, afterTermUntil }) };
-  return { role, from: today, ...term, upTo, limits, reservations, weight, delegatedBy, instrument };
+  return {
+    role,
+    from: today,
+    ...term,
+    upTo,
+    limits,
+    suspended,
+    reservations,
+    weight,
+    delegatedBy,
+    instrument,
+  };
 };
 
-/** Revokes a grant when its successor's term begins, or now if that is today. */
+/** Revokes a grant when its successor's term begins, or now if that is today. An earlier revocation stays. */
 export const replaced = (
   record: MandateCompany,
   index: number,
@@ -57,7 +74,9 @@ export const replaced = (
   }: { successor: MandateRepresentative; instrument?: MandateInstrument; now: Date },
 ): MandateCompany => {
   const from = successor.from ?? isoDay(now);
-  const at = (from !== isoDay(now) && startOfDay(from)) || now.toISOString();
+  const handover = (from !== isoDay(now) && startOfDay(from)) || now.toISOString();
+  const scheduled = record.people?.[index]?.revokedAt;
+  const at = scheduled && Date.parse(scheduled) < Date.parse(handover) ? scheduled : handover;
   const { people = [], instruments = [] } = revoked(record, { list: 'people', index }, at);
   return {
     ...record,
