@@ -75,7 +75,7 @@ export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget
     rows: mergeAmountRanges(rows),
     gains: [...gains],
     loses: [...loses],
-    losesCosigner: [...loses.difference(losesOwn)],
+    losesCosigner: [...loses].filter((one) => !losesOwn.has(one)),
     isWhole,
   });
   let isWhole = instants.length <= maxInstants;
