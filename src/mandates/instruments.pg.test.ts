@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { mintToken } from '../../sandbox/token.ts';
 import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
 import { combinationsOf, type MandatesDesk, openMandatesDesk, pdfOf } from '../../test/services/mandates.ts';
 import type { OrderView } from '../orders/view/view.ts';
@@ -153,4 +154,13 @@ describe('the notice of an order without a quorum', () => {
     expect(order).toMatchObject({ verdict: 'no_quorum', remindable: false });
     expect((await remind(order)).body).toMatchObject({ reason: 'nobody_to_notify' });
   });
+});
+
+it("refuses a client's token on the routes for staff", async () => {
+  const scope = 'mandates:read mandates:write';
+  const { token: as } = await mintToken({ issuer: desk.sandbox.issuer, client: cnpjNumber(1), scope });
+  for (const path of ['areas', 'catalog', 'setup'])
+    expect([path, (await desk.call('GET', `/v1/mandates/${path}`, { as })).status]).toEqual([path, 403]);
+  const body = { cpf: cpfNumber(1) };
+  expect((await desk.call('POST', '/v1/mandates/people/lookup', { as, body })).status).toBe(403);
 });
