@@ -95,6 +95,8 @@ const playerOf = (desk: ModelDesk, names: Names) => {
     return answer.body;
   };
   const take = async (step: Step, bank: Bank): Promise<void> => {
+    const start = new Date().toISOString();
+    names.starts.set(step.id, start);
     if (step.do === 'change') {
       await store(recordsFor(names, worldOf(bank), [step.company]));
       await desk.settle();
@@ -105,7 +107,7 @@ const playerOf = (desk: ModelDesk, names: Names) => {
     } else if (step.do === 'withdraw') {
       await post(`/${keys.get(step.order)}/withdraw`, { reason: 'O cliente desistiu.' });
     } else {
-      const signedAt = instants.get(step.after) ?? new Date().toISOString();
+      const signedAt = instants.get(step.after) ?? start;
       instants.set(step.after, signedAt);
       const signatures = step.who.map((who) => ({ document: names.documentOf(who), signedAt }));
       await post(`/${keys.get(step.order)}/signatures`, { signatures });
@@ -120,6 +122,7 @@ const playerOf = (desk: ModelDesk, names: Names) => {
 
 const playOn = async (desk: ModelDesk, names: Names, story: Story): Promise<Difference | undefined> => {
   const { store, take, read } = playerOf(desk, names);
+  names.starts.set(-1, new Date().toISOString());
   await store(recordsFor(names, story.world, Object.keys(story.world), story.deceased));
   await desk.settle();
   let bank = openBank(story);

@@ -1,6 +1,8 @@
 /** Seeded random companies. */
-import { hash } from 'node:crypto';
+import { type Dice, people, powers } from './dice.ts';
+import { withInstruments } from './generate-instruments.ts';
 import { attorneyTemplate, factsIn, plain, templates } from './model-rules.ts';
+import { effectiveDates } from './model-terms.ts';
 import {
   type Alternative,
   type Approval,
@@ -11,42 +13,6 @@ import {
   type World,
 } from './story.ts';
 
-export const diceOf = (seed: number) => {
-  let throws = 0;
-  let keys = 0;
-  const next = (): number => Number.parseInt(hash('sha256', `${seed} ${++throws}`).slice(0, 8), 16) / 2 ** 32;
-  const odds = (chance: number): boolean => next() < chance;
-  return {
-    odds,
-    key: (): number => ++keys,
-    pick: <const T>(...items: T[]): T => items[Math.floor(next() * items.length)] as T,
-    maybe: <const T extends object>(chance: number, fields: T) =>
-      odds(chance) ? (fields as Writable<T>) : {},
-  };
-};
-
-type Writable<T> = { -readonly [K in keyof T]: Writable<T[K]> };
-
-/** A story has a theme, whose features are frequent in it. With all features frequent, no order would have a quorum. */
-export const themes = [
-  'templates',
-  'guarantors',
-  'needs',
-  'clauses',
-  'spelling',
-  'capital',
-  'delegation',
-  'holdings',
-  'limits',
-  'seats',
-] as const;
-
-export type Dice = ReturnType<typeof diceOf> & {
-  often: (theme: (typeof themes)[number], chance?: number) => boolean;
-};
-
-export const people = ['A', 'B', 'C', 'D', 'E', 'F'];
-export const powers = ['sign_credit_contract', 'sign_guarantee', 'sign_receipt_term'];
 /** The person whom a company's rules may name in `mandatory`. They have no other entry. */
 const chairs: Record<string, string> = { P: 'K', Q: 'L', R: 'M', S: 'N' };
 
@@ -235,22 +201,32 @@ export const approvalOf = (dice: Dice, rules: Rule[]): Approval => ({
 });
 
 /** Whether a record is one that `apply` accepts and whose meaning the manual fixes. */
-export const isSound = ({ people: grants, rules, approvals }: Company): boolean => {
+export const isSound = (record: Company): boolean => {
+  const { people: grants, rules, approvals, instruments } = record;
   const has = (who: string) => grants.some((one) => one.who === who);
   const stem = ({ role }: Grant) => plain(role).slice(0, 4);
+  const isBefore = (a: Grant, b: Grant) => {
+    const { until, revokedAt } = effectiveDates(record, a);
+    return Math.min(until + 1, Math.floor(revokedAt)) <= effectiveDates(record, b).from;
+  };
+  // `apply` refuses a replacement that is revoked at the same instant as the grant that it replaces.
+  const isTied = (a: Grant, b: Grant) => {
+    const { from, revokedAt } = effectiveDates(record, a);
+    return from < revokedAt && revokedAt < from + 1 && revokedAt === effectiveDates(record, b).revokedAt;
+  };
   const overlap = (a: Grant, b: Grant) =>
     a !== b &&
     a.who === b.who &&
     stem(a) === stem(b) &&
-    (a.from ?? -Infinity) <= (b.until ?? Infinity) &&
-    (b.from ?? -Infinity) <= (a.until ?? Infinity);
+    (isTied(a, b) || (!isBefore(a, b) && !isBefore(b, a)));
   const isSoundGrant = (one: Grant) =>
     !grants.some((other) => overlap(one, other)) &&
     (!one.afterTerm || (one.until ?? Infinity) < (one.afterTermUntil ?? 1000)) &&
     (!one.delegatedBy ||
       grants.some(({ who, role }) => who === one.delegatedBy?.cpf && role === one.delegatedBy.role));
   const isSoundAlternative = ({ mandatory = [], notTogether = [], counting }: Alternative) =>
-    mandatory.every(has) &&
+    mandatory.every((who) => grants.filter((one) => one.who === who).length === 1) &&
+    !grants.some(({ who, afterTerm }) => mandatory.includes(who) && afterTerm === 'unconfirmed') &&
     notTogether.every((pair) => pair[0] !== pair[1] && pair.every((who) => has(who) && !isCompany(who))) &&
     !(counting && grants.some(({ who }) => isCompany(who)));
   const isSoundRule = (rule: Rule) =>
@@ -260,7 +236,9 @@ export const isSound = ({ people: grants, rules, approvals }: Company): boolean 
       (grants.some(({ role }) => role === 'controladora') &&
         !grants.some(({ who, role }) => isCompany(who) && role !== 'controladora')));
   return (
-    [...grants, ...rules, ...approvals].every(({ from = -Infinity, until = Infinity }) => from <= until) &&
+    [...grants, ...rules, ...approvals, ...instruments].every(
+      ({ from = -Infinity, until = Infinity }) => from <= until,
+    ) &&
     grants.every(isSoundGrant) &&
     rules.every(isSoundRule) &&
     approvals.every(({ fact }) => factsIn(rules).includes(fact))
@@ -279,13 +257,21 @@ const companyOf = (dice: Dice, company: string, holdings: string[]): Company => 
       rules.push({ key: dice.key(), power: '*', for: holding, signers: [{ roles: { procurador: 1 } }] });
   if (company === 'R' && dice.often('holdings', 0.35))
     rules.push({ key: dice.key(), power: '*', forbid: true, ...dice.maybe(0.5, { unless: ['conselho'] }) });
-  const record = {
+  const approvals = (factsIn(rules).length > 0 ? [0.7, 0.4] : [])
+    .filter(dice.odds)
+    .map(() => approvalOf(dice, rules));
+  if (rules.some(({ unless }) => unless) && dice.odds(0.4))
+    approvals.push({ key: dice.key(), fact: 'conselho' });
+  else if (rules.some(({ needs }) => needs?.includes('conselho')) && dice.odds(0.25))
+    approvals.push({ key: dice.key(), fact: 'conselho', holds: false });
+  const bare = {
+    instruments: [],
     people: roster,
     rules,
-    approvals: (factsIn(rules).length > 0 ? [0.7, 0.4] : [])
-      .filter(dice.odds)
-      .map(() => approvalOf(dice, rules)),
+    approvals,
   };
+  const record =
+    dice.often('instruments', 0.9) || dice.often('revocations', 0.5) ? withInstruments(dice, bare) : bare;
   return isSound(record) ? record : companyOf(dice, company, holdings);
 };
 

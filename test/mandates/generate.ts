@@ -1,18 +1,9 @@
 /** Seeded random stories. The model runs along, so that most steps concern an order that is still open. */
-import {
-  approvalOf,
-  type Dice,
-  diceOf,
-  isSound,
-  limitsOf,
-  people,
-  powers,
-  ruleOf,
-  themes,
-  worldFor,
-} from './generate-companies.ts';
+import { type Dice, diceOf, people, powers, themes } from './dice.ts';
+import { approvalOf, isSound, limitsOf, ruleOf, worldFor } from './generate-companies.ts';
+import { instrumentChangeOf, wasListed } from './generate-instruments.ts';
 import { afterStep, type Bank, type Order, openBank, verdictOf, worldOf } from './model-orders.ts';
-import { factsIn, plain } from './model-rules.ts';
+import { factsIn } from './model-rules.ts';
 import {
   type Change,
   changed,
@@ -45,7 +36,7 @@ const requestOf = (dice: Dice, world: World): Request => {
   };
 };
 
-const changeOf = (dice: Dice, bank: Bank, order: Order | undefined): Change => {
+const changeOf = (dice: Dice, bank: Bank, order: Order | undefined, step: number): Change => {
   const { pick, odds, maybe } = dice;
   const world = worldOf(bank);
   const company =
@@ -57,6 +48,9 @@ const changeOf = (dice: Dice, bank: Bank, order: Order | undefined): Change => {
   const signers = order?.signatures.length ? order.signatures.map(({ who }) => who) : (order?.asked ?? []);
   const involved = record.people.filter(({ who }) => signers.includes(who));
   const grant = pick(...(involved.length > 0 && odds(0.8) ? involved : record.people));
+  const { versions } = bank;
+  if (dice.often('instruments', 0.85) || dice.often('revocations', 1) || odds(0.1))
+    return instrumentChangeOf(dice, { company, record, grant, step, versions });
   const dated = maybe(0.5, { from: -dice.key() });
   const dates = pick(
     { until: -1 },
@@ -95,10 +89,9 @@ const changeOf = (dice: Dice, bank: Bank, order: Order | undefined): Change => {
   }
   if (kind === 'appoint') {
     const add = { key: dice.key(), who: pick(...people), role: pick('diretor', 'procurador'), ...dated };
-    const isKnown = bank.versions.some((one) =>
-      one.world[company]?.people.some(({ who, role }) => who === add.who && plain(role).startsWith(add.role)),
-    );
-    return isKnown ? changeOf(dice, bank, order) : { ...base, section: 'people', add };
+    return wasListed(versions, company, add)
+      ? changeOf(dice, bank, order, step)
+      : { ...base, section: 'people', add };
   }
   const section = kind === 'rule' ? 'rules' : 'approvals';
   const key = pick(...record[section].map((entry) => entry.key));
@@ -111,7 +104,8 @@ const changeOf = (dice: Dice, bank: Bank, order: Order | undefined): Change => {
   };
 };
 
-const undo = (bank: Bank, last: Change): Change => {
+const undo = (bank: Bank, { and, ...last }: Change): Change => {
+  if (and) return { ...undo(bank, last), and: undo(bank, and) };
   const base = { do: 'change', company: last.company } as const;
   if ('active' in last) return { ...base, active: !last.active };
   if ('add' in last) return { ...base, section: last.section, remove: last.add.key };
@@ -124,6 +118,14 @@ const undo = (bank: Bank, last: Change): Change => {
     ...last,
     set: Object.fromEntries(Object.keys(last.set).map((name) => [name, fields[name] ?? null])),
   };
+};
+
+/** A signature by the people who could sign until the last step, made before or after that step. */
+const formerSignersOf = (dice: Dice, order: Order, id: number): Step | undefined => {
+  const lost = order.asked.filter((who) => !order.parties.some(({ empowered }) => empowered.includes(who)));
+  if (lost.length === 0) return undefined;
+  const after = dice.pick(order.id, Math.max(order.id, id - 2), id);
+  return { id, do: 'sign', order: order.id, who: dice.odds(0.5) ? lost : order.asked, after };
 };
 
 const stepOf = (dice: Dice, bank: Bank, steps: Step[]): Step => {
@@ -140,58 +142,40 @@ const stepOf = (dice: Dice, bank: Bank, steps: Step[]): Step => {
   if (id === 0 || odds(live.length === 0 ? 0.75 : 0.12))
     return { id, do: 'place', request: requestOf(dice, worldOf(bank)) };
   const order = open.length > 0 ? pick(...open) : undefined;
-  if (order && (odds(0.03) || often('limits', 0.1))) return { id, do: 'withdraw', order: order.id };
-  if (order && odds(0.45)) {
+  if (order && (odds(0.06) || often('limits', 0.1))) return { id, do: 'withdraw', order: order.id };
+  const isAfterChange =
+    steps.at(-1)?.do === 'change' && (often('revocations', 0.85) || often('instruments', 0.6));
+  const former = order && isAfterChange ? formerSignersOf(dice, order, id) : undefined;
+  if (former) return former;
+  const isEarly = steps.at(-1)?.do === 'place' && often('revocations', 0.8);
+  const isSigned = steps.at(-1)?.do === 'sign' && (often('revocations', 0.8) || often('instruments', 0.6));
+  if (order && !isEarly && !isSigned && odds(0.45)) {
     const wanted = order.parties.flatMap(({ combinations }) => pick(...combinations) ?? order.asked);
     const chosen = odds(0.6) ? wanted : odds(0.75) ? [pick(...order.asked)] : [pick(...people)];
     const who = [...new Set(chosen)].filter(
       (one) => odds(0.2) || !order.signatures.some((old) => old.who === one),
     );
-    const after = odds(0.6) ? id : pick(...steps.slice(order.id).map((step) => step.id));
+    const after =
+      odds(0.6) && !often('revocations', 0.4) ? id : pick(...steps.slice(order.id).map((step) => step.id));
     if (who.length > 0) return { id, do: 'sign', order: order.id, who, after };
   }
   const last = steps.findLast((step) => step.do === 'change');
   const change =
-    last && odds(open.some((one) => verdictOf(one) !== 'quorum') ? 0.7 : 0.15)
+    last && odds(open.some((one) => verdictOf(one) !== 'quorum') || isSigned ? 0.7 : 0.15)
       ? undo(bank, last)
-      : changeOf(dice, bank, order ?? pick(...live));
+      : changeOf(dice, bank, order ?? pick(...live), id);
   const [before, after] = [worldOf(bank), changed(worldOf(bank), change)];
   const isUseful = JSON.stringify(before) !== JSON.stringify(after) && Object.values(after).every(isSound);
   return isUseful ? { ...change, id } : stepOf(dice, bank, steps);
 };
 
-/** What a step did to orders, in the words of the coverage check. */
-const eventsOf = (before: Bank, after: Bank, step: Step): string[] =>
-  after.orders.flatMap((order, n) => {
-    const old = before.orders[n];
-    const { parties, amount } = order.request;
-    const isHeld = (one: Order) => one.state === 'awaiting_signatures' && verdictOf(one) !== 'quorum';
-    const events = old
-      ? {
-          [order.state]: old.state !== order.state,
-          'put on hold': isHeld(order) && !isHeld(old),
-          reopened: isHeld(old) && !isHeld(order) && order.state !== 'withdrawn',
-          contradicted: order.isContradicted && !old.isContradicted,
-          'signature reported after a change':
-            step.do === 'sign' &&
-            step.order === order.id &&
-            before.versions.some(({ at }) => at > step.after),
-        }
-      : {
-          [order.state]: true,
-          guarantor: parties.length > 1,
-          branch: parties.some((party) => party !== headOffice(party)),
-          'missing amount': amount === undefined,
-        };
-    return Object.keys(events).filter((name) => events[name]);
-  });
-
-/** The story of a seed, and the features that had an effect in it. */
-export const storyOf = (seed: number): { story: Story; features: Set<string> } => {
+/** The story of a seed, and how many steps were drawn again because the manual leaves their result open. */
+export const storyOf = (seed: number): { story: Story; unspecified: number } => {
   const plainDice = diceOf(seed);
   const favoured = [
     themes[seed % themes.length],
-    plainDice.odds(0.7) && plainDice.pick(...themes, 'limits', 'delegation', 'needs', 'clauses'),
+    plainDice.pick(...themes, 'limits', 'delegation', 'needs', 'needs', 'clauses', 'clauses', 'holdings'),
+    plainDice.odds(0.35) && plainDice.pick('instruments', 'revocations'),
   ];
   const dice: Dice = {
     ...plainDice,
@@ -202,22 +186,17 @@ export const storyOf = (seed: number): { story: Story; features: Set<string> } =
     deceased: dice.odds(0.08) ? [dice.pick(...people)] : [],
     steps: [],
   };
-  const features = new Set<string>();
-  for (const { rules } of Object.values(story.world))
-    if (rules.some(({ template }) => template)) features.add('template');
+  let unspecified = 0;
   let bank = openBank(story);
   for (let tries = 0; story.steps.length < 8 && tries < 16; tries += 1) {
     const step = stepOf(dice, bank, story.steps);
-    const noted: string[] = [];
     try {
-      const next = afterStep({ ...bank, note: (feature) => noted.push(feature) }, step);
-      for (const feature of [...noted, ...eventsOf(bank, next, step)]) features.add(feature);
+      bank = afterStep(bank, step);
       story.steps.push(step);
-      bank = next;
     } catch (error) {
       if (!(error instanceof Unspecified)) throw error;
-      features.add('unspecified step');
+      unspecified += 1;
     }
   }
-  return { story, features };
+  return { story, unspecified };
 };

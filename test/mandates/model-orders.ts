@@ -1,32 +1,36 @@
 /** The reference model of orders over time, written from docs/orders.md. Time is the id of a step, all on one day. */
+
+import { type Version, worldAt } from './model-history.ts';
 import {
   type Charge,
-  chainOf,
   contains,
   type Decision,
   decideParty,
   distinct,
-  isInOffice,
   recordsOf,
   type Verdict,
 } from './model-party.ts';
 import { type Act, attorneyTemplate, matches, plain } from './model-rules.ts';
+import { chainOf, type Mandates, mandatesAt } from './model-terms.ts';
 import {
   areas,
+  type Company,
   changed,
-  type Dated,
   type Grant,
   headOffice,
   type Limit,
   type Request,
   type Step,
   type Story,
-  sections,
   Unspecified,
   type World,
 } from './story.ts';
 
 type Signature = { who: string; at: number };
+
+/** A charge, with the company's record at the decision that made it. */
+type Use = Charge & { act: Act; record: Company | undefined };
+type Certainty = 'certain' | 'possible';
 
 export type Order = {
   id: number;
@@ -41,12 +45,12 @@ export type Order = {
   signatures: Signature[];
   powerless: string[];
   /** The manual leaves some charges open, so the model keeps those that are certain and those that are possible. */
-  charges: Record<'certain' | 'possible', (Charge & { act: Act })[]>;
+  charges: Record<Certainty, Use[]>;
 };
 
 export type Bank = {
   deceased: string[];
-  versions: { at: number; world: World }[];
+  versions: Version[];
   orders: Order[];
   note: (feature: string) => void;
 };
@@ -89,7 +93,20 @@ export const verdictOf = ({ parties }: Pick<Order, 'parties'>): Verdict =>
 const outcome = (parties: Decision[]): string =>
   JSON.stringify(parties.map(({ verdict, combinations, empowered }) => [verdict, combinations, empowered]));
 
-const decide = (bank: Bank, order: Pick<Order, 'id' | 'request'>, world: World): Decision[] => {
+const hasOwnLimit = ({ limits }: Grant): boolean => limits?.some(({ per }) => per !== 'act') ?? false;
+
+/** "Limits per period": whether an order uses the `porMes` of the rule with that key. */
+const usesTemplate = ({ record, under, who }: Use, key: number, grant: Grant, kind: Certainty): boolean => {
+  const ruleOf = (wanted: number | undefined) => record?.rules.find((rule) => rule.key === wanted);
+  if (under === key || !ruleOf(key)) return true;
+  const limited = record?.people.filter((one) => one.who === who && hasOwnLimit(one)) ?? [];
+  // The manual does not say when the attorney must have their own limit, or whether two such rules share their use.
+  return kind === 'certain'
+    ? hasOwnLimit(grant) && limited.some((one) => one.key === grant.key)
+    : hasOwnLimit(grant) || limited.length > 0 || ruleOf(under)?.template === attorneyTemplate;
+};
+
+const decide = (bank: Bank, order: Pick<Order, 'id' | 'request'>, world: Mandates): Decision[] => {
   const [least = [], most = []] = (['certain', 'possible'] as const).map((kind) => {
     const used = (company: string, grant: Grant, limit: Limit): number =>
       bank.orders.reduce((sum, { id, state, charges }) => {
@@ -100,7 +117,8 @@ const decide = (bank: Bank, order: Pick<Order, 'id' | 'request'>, world: World):
             one.company === company &&
             one.who === grant.who &&
             (kind === 'possible' || one.role === plain(grant.role)) &&
-            matches(limit, one.act),
+            matches(limit, one.act) &&
+            (limit.rule === undefined || usesTemplate(one, limit.rule, grant, kind)),
         );
         const amount = id === order.id ? 0 : (charge?.act.amount ?? 0);
         return sum + (amount === Infinity && kind === 'certain' ? 0 : amount);
@@ -120,41 +138,12 @@ const decide = (bank: Bank, order: Pick<Order, 'id' | 'request'>, world: World):
   return least;
 };
 
-const datesOf = ({ from, until, afterTerm, afterTermUntil }: Dated & Partial<Grant>) => ({
-  from,
-  until,
-  afterTerm,
-  afterTermUntil,
-});
-
-/** The version that was stored at an instant, with the dates and the dated entries of later versions. */
-const worldAt = ({ versions }: Bank, at: number): World => {
-  const first = versions.findLastIndex((version) => version.at <= at);
-  const world = structuredClone(versions[first]?.world ?? {});
-  for (const [company, record] of Object.entries(world))
-    for (const section of sections) {
-      const history = versions.slice(first).map((one): Dated[] => one.world[company]?.[section] ?? []);
-      const entries = distinct(history.flat().map(({ key }) => key))
-        .sort((a, b) => a - b)
-        .flatMap((key) => {
-          const forms = history.map((list) => list.find((entry) => entry.key === key));
-          const last = forms.findLast(Boolean);
-          const backdated = forms.findLast(
-            (form, n) => n > 0 && form?.from !== undefined && form.from !== forms[n - 1]?.from,
-          );
-          const written = (forms.at(-1)?.from !== undefined && backdated) || forms[0];
-          return written && last ? [{ ...written, ...datesOf(last) }] : [];
-        });
-      Object.assign(record, { [section]: entries });
-    }
-  return world;
-};
+const knownAt = ({ versions }: Bank, at: number): Mandates => mandatesAt(worldAt(versions, at), at);
 
 const hasPeriodLimits = (world: World, party: string): boolean =>
   recordsOf(world, party).some(
     ([, { people, rules }]) =>
-      people.some(({ limits }) => limits?.some(({ per }) => per !== 'act')) ||
-      rules.some(({ template }) => template === attorneyTemplate),
+      people.some(hasOwnLimit) || rules.some(({ template }) => template === attorneyTemplate),
   );
 
 /** "When a signature counts": whether every party is complete at `now`. */
@@ -162,7 +151,7 @@ const isComplete = (bank: Bank, order: Order, now: number): boolean => {
   const signatures = order.signatures.map(({ who, at }) => ({ who, at: Math.max(at, order.decidedAt) }));
   const moments = new Map(
     distinct([now, ...signatures.map(({ at }) => at)]).map((at) => {
-      const world = worldAt(bank, at);
+      const world = knownAt(bank, at);
       return [at, { world, parties: decide({ ...bank, note: () => {} }, order, world) }];
     }),
   );
@@ -178,7 +167,7 @@ const isComplete = (bank: Bank, order: Order, now: number): boolean => {
     const rolesOf = (who: string, at: number) =>
       recordsOf(moments.get(at)?.world ?? {}, party).flatMap(([company, record]) =>
         record.people
-          .filter((one) => one.who === who && isInOffice(record, one))
+          .filter((one) => one.who === who && one.isInOffice)
           .map(({ role }) => company + plain(role)),
       );
     const counting = signatures.filter(({ who, at }) => hasPower(who, at));
@@ -204,7 +193,7 @@ const isComplete = (bank: Bank, order: Order, now: number): boolean => {
 /** Signers of an order who had no power for any party, whenever they signed. */
 const powerlessIn = (bank: Bank, order: Order): string[] => {
   const withPower = order.signatures.filter(({ who, at }) =>
-    decide(bank, order, worldAt(bank, Math.max(at, order.decidedAt))).some(({ empowered }) =>
+    decide(bank, order, knownAt(bank, Math.max(at, order.decidedAt))).some(({ empowered }) =>
       empowered.includes(who),
     ),
   );
@@ -214,7 +203,7 @@ const powerlessIn = (bank: Bank, order: Order): string[] => {
 };
 
 const decided = (bank: Bank, order: Order, now: number): Order => {
-  const world = worldOf(bank);
+  const world = mandatesAt(worldOf(bank), now);
   const parties = decide(bank, order, world);
   const verdict = verdictOf({ parties });
   const isFirst = order.state === 'needs_review';
@@ -226,18 +215,19 @@ const decided = (bank: Bank, order: Order, now: number): Order => {
       record.people
         .filter(({ who }) => asked.includes(who))
         .flatMap((grant) =>
-          chainOf(record, grant).map(({ who, role }) => ({
+          chainOf(grant).map(({ who, role }) => ({
             company,
             who,
             role,
             signer: grant.who,
             act: actOf(order.request, n),
+            record,
           })),
         ),
     ),
   );
   const certain = parties.flatMap(({ charges }, n) =>
-    charges.map((one) => ({ ...one, act: actOf(order.request, n) })),
+    charges.map((one) => ({ ...one, act: actOf(order.request, n), record: world[one.company] })),
   );
   return {
     ...order,
@@ -245,7 +235,7 @@ const decided = (bank: Bank, order: Order, now: number): Order => {
     state: 'awaiting_signatures',
     decidedAt: isFirst ? now : order.decidedAt,
     asked: distinct([...order.asked, ...asked]),
-    charges: { certain, possible: [...order.charges.possible, ...possible] },
+    charges: { certain, possible: [...order.charges.possible, ...certain, ...possible] },
   };
 };
 
@@ -273,7 +263,10 @@ const afterChange = (before: Bank, step: Step & { do: 'change' }): Bank => {
       const known = { ...bank, orders: others };
       if (!isOpen(order)) return judged(known, order, step.id);
       const isOwn = order.request.parties.map(headOffice).includes(step.company);
-      if (!isOwn && outcome(decide(before, order, worldOf(before))) !== outcome(order.parties))
+      if (
+        !isOwn &&
+        outcome(decide(before, order, mandatesAt(worldOf(before), step.id))) !== outcome(order.parties)
+      )
         throw new Unspecified('whether the use of a limit alone decides an order again');
       return judged(known, decided(known, order, step.id), step.id);
     });

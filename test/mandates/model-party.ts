@@ -20,23 +20,16 @@ import {
   type Roster,
   rulesOf,
 } from './model-rules.ts';
-import {
-  type Company,
-  type Grant,
-  headOffice,
-  isCompany,
-  type Limit,
-  type Rule,
-  type World,
-} from './story.ts';
+import { chainOf, heldOn, type Mandate, type Mandates, type Term } from './model-terms.ts';
+import { type Grant, headOffice, isCompany, type Limit, type Rule, Unspecified } from './story.ts';
 
 export type Verdict = 'quorum' | 'undetermined' | 'no_quorum';
 
-/** `signer` signs under a grant of `who`: their own, or a delegator's. */
-export type Charge = { company: string; who: string; role: string; signer: string };
+/** `signer` signs under a grant of `who`: their own, or a delegator's. The limits of the rule `under` bind that grant. */
+export type Charge = { company: string; who: string; role: string; signer: string; under?: number };
 
 export type Question = {
-  world: World;
+  world: Mandates;
   deceased: string[];
   party: string;
   act: Act;
@@ -57,41 +50,18 @@ export type Decision = {
 };
 
 /** A record being read, and the companies that it represents in this decision. */
-type Scope = Question & { company: string; record: Company; path: string[]; isHopeful: boolean };
+type Scope = Question & { company: string; record: Mandate; path: string[]; isHopeful: boolean };
 type Way = { seats: string[]; present: string[]; apart: string[][]; charges: Charge[] };
 
 const [blocked, uncertain, eligible] = [0, 1, 2];
 const nobody: Way = { seats: [], present: [], apart: [], charges: [] };
-const start = ({ from = -Infinity }: Grant): number => from;
 export const distinct = <T>(items: T[]): T[] => [...new Set(items)].sort();
 export const contains = (set: string[], part: string[]): boolean => part.every((one) => set.includes(one));
 
-const termsOf = ({ people }: Company, who: string, role: string): Grant[] =>
-  people
-    .filter((one) => one.who === who && plain(one.role) === plain(role))
-    .sort((a, b) => start(a) - start(b));
-
-const sourceOf = (record: Company, grant: Grant): Grant | undefined => {
-  const terms = grant.delegatedBy ? termsOf(record, grant.delegatedBy.cpf, grant.delegatedBy.role) : [];
-  return terms.findLast((term) => start(term) <= start(grant)) ?? terms[0];
-};
-
-export const chainOf = (record: Company, grant: Grant | undefined): Grant[] =>
-  grant ? [grant, ...chainOf(record, sourceOf(record, grant))] : [];
-
-export const isInOffice = (record: Company, grant: Grant, day = 0): boolean =>
-  chainOf(record, grant).every((one) => {
-    if (!one.afterTerm || start(one) > day || covers(one, day)) return covers(one, day);
-    const isSucceeded = termsOf(record, one.who, one.role).some(
-      (next) => start(next) > start(one) && start(next) <= day,
-    );
-    return day <= (one.afterTermUntil ?? Infinity) && !isSucceeded;
-  });
-
-const rosterOf = ({ record }: Scope): Roster => ({
+const rosterOf = ({ record }: Scope): Roster<Term> => ({
   pool: (role, alternative) => {
     const inOffice = record.people.filter(
-      (one) => countedRoles(role, alternative).includes(plain(one.role)) && isInOffice(record, one),
+      (one) => countedRoles(role, alternative).includes(plain(one.role)) && one.isInOffice,
     );
     const presides = ({ who }: Grant) =>
       inOffice.some((one) => one.who === who && plain(one.role) === 'presidente');
@@ -103,21 +73,24 @@ const rosterOf = ({ record }: Scope): Roster => ({
     const grants = record.people.filter((one) => countedRoles(role, option).includes(plain(one.role)));
     const others = option.rule.for ? [] : otherHolders(record);
     const totalOn = (day: number): number => {
-      const own = grants.filter((one) => isInOffice(record, one, day));
-      const rest = others.filter(
-        (one) => isInOffice(record, one, day) && !own.some(({ who }) => who === one.who),
-      );
+      const held = heldOn([...grants, ...others], day);
+      const own = held.filter((one) => grants.includes(one));
+      const rest = held.filter((one) => !own.some(({ who }) => who === one.who));
       const weights = [...Map.groupBy(rest, ({ who }) => who).values()].map((held) =>
         Math.max(...held.map(({ weight = 0 }) => weight)),
       );
       return weights.reduce((sum, weight) => sum + weight, weightOf(own));
     };
-    return Math.max(...[0, ...[...grants, ...others].map(start)].filter((day) => day <= 0).map(totalOn));
+    return Math.max(
+      ...[0, ...[...grants, ...others].map(({ begins }) => Math.floor(begins))]
+        .filter((day) => day <= 0)
+        .map(totalOn),
+    );
   },
 });
 
 /** Grants with a weight in a role that no rule counts by weight. */
-const otherHolders = (record: Company): Grant[] => {
+const otherHolders = (record: Mandate): Term[] => {
   const weighed = record.rules
     .flatMap((rule) => optionsOf(rule, anyLargeAct))
     .flatMap((option) =>
@@ -143,27 +116,33 @@ const templateLimits = (rule: Rule | undefined): Limit[] =>
   rule?.template === attorneyTemplate
     ? [
         { per: 'act', upTo: rule.with?.porAto ?? 0 },
-        { per: 'month', upTo: rule.with?.porMes ?? 0 },
+        { per: 'month', upTo: rule.with?.porMes ?? 0, rule: rule.key },
       ]
     : [];
 
+const names = (rule: Rule, { role }: Grant, act: Act): boolean =>
+  optionsOf(rule, act).some((one) =>
+    Object.keys(one.roles).some((named) => countedRoles(named, one).includes(plain(role))),
+  );
+
+/** The rule whose limits bind a delegator's sub-delegations. */
+const limitingRule = ({ record, act }: Scope, source: Grant): Rule | undefined =>
+  record.rules.find(
+    (rule) => rule.template === attorneyTemplate && applies(rule, act) && names(rule, source, act),
+  );
+
 const mayDelegate = (scope: Scope, source: Grant): boolean => {
   const { record, act } = scope;
-  const role = plain(source.role);
-  const names = (rule: Rule) =>
-    optionsOf(rule, act).some((one) =>
-      Object.keys(one.roles).some((named) => countedRoles(named, one).includes(role)),
-    );
-  const applicable = rulesOf(record).filter((rule) => applies(rule, act));
-  const limiting = applicable.find((rule) => rule.template === attorneyTemplate && names(rule));
+  const isNamedBy = (rule: Rule) => names(rule, source, act);
   const isCovered =
-    !rulesOf(record).some(names) || applicable.some((rule) => names(rule) || (rule.review && !rule.forbid));
-  return isCovered && !exceeds(scope, source, templateLimits(limiting));
+    !rulesOf(record).some(isNamedBy) ||
+    rulesOf(record).some((rule) => applies(rule, act) && (isNamedBy(rule) || (rule.review && !rule.forbid)));
+  return isCovered && !exceeds(scope, source, templateLimits(limitingRule(scope, source)));
 };
 
-const statusOf = (scope: Scope, grant: Grant, rule?: Rule): number => {
-  const { record, act, world, party } = scope;
-  const chain = chainOf(record, grant);
+const statusOf = (scope: Scope, grant: Term, rule?: Rule): number => {
+  const { act, world, party } = scope;
+  const chain = chainOf(grant);
   const isBlocked = (one: Grant): boolean =>
     exceeds(scope, one, [{ per: 'act', upTo: one.upTo ?? Infinity }, ...(one.limits ?? [])]) ||
     one.suspended === true ||
@@ -172,7 +151,7 @@ const statusOf = (scope: Scope, grant: Grant, rule?: Rule): number => {
   const lacksAccess = world[headOffice(party)]?.people.some(
     ({ who, access }) => who === grant.who && access === false,
   );
-  if (!isInOffice(record, grant) || chain.some(isBlocked) || exceeds(scope, grant, templateLimits(rule))) {
+  if (!grant.isInOffice || chain.some(isBlocked) || exceeds(scope, grant, templateLimits(rule))) {
     if (chain.length > 1 && covers(grant) && !isBlocked(grant))
       scope.note('sub-delegation bound by its grant');
     return blocked;
@@ -257,15 +236,16 @@ const join = (lists: Way[][], mayShare = false): Way[] =>
 const subsetsOf = <T>(items: T[]): T[][] =>
   Array.from({ length: 2 ** items.length }, (_, bits) => items.filter((_, n) => bits & (1 << n)));
 
-const waysOfGrant = (scope: Scope, grant: Grant, rule: Rule): Way[] => {
+const waysOfGrant = (scope: Scope, grant: Term, rule: Rule): Way[] => {
   if (statusOf(scope, grant, rule) < (scope.isHopeful ? uncertain : eligible)) return [];
   const { who: signer } = grant;
   if (isCompany(signer)) return join([[{ ...nobody, seats: [signer] }], waysOf(readHolding(scope, signer))]);
-  const charges = chainOf(scope.record, grant).map(({ who, role }) => ({
+  const charges = chainOf(grant).map((one) => ({
     company: scope.company,
-    who,
-    role: plain(role),
+    who: one.who,
+    role: plain(one.role),
     signer,
+    under: (one === grant ? rule : limitingRule(scope, one))?.key,
   }));
   return [{ seats: [signer], present: [signer], apart: [], charges }];
 };
@@ -273,7 +253,7 @@ const waysOfGrant = (scope: Scope, grant: Grant, rule: Rule): Way[] => {
 const waysOfOption = (scope: Scope, option: Option): Way[] => {
   const { pool, capital } = rosterOf(scope);
   const mayShare = option.counting === 'cumulative' && scope.path.length === 0;
-  const waysOfOne = (grant: Grant) => waysOfGrant(scope, grant, option.rule);
+  const waysOfOne = (grant: Term) => waysOfGrant(scope, grant, option.rule);
   const named = (option.mandatory ?? []).map((who) =>
     scope.record.people
       .filter((one) => one.who === who)
@@ -286,6 +266,12 @@ const waysOfOption = (scope: Scope, option: Option): Way[] => {
     if (role !== board && members.some((one) => plain(one.role) !== role)) scope.note('role spelling');
     if (typeof count === 'object' && capital(role, option) > weightOf(members))
       scope.note('capital without a holder');
+    if (
+      typeof count === 'object' &&
+      typeof count.weight === 'string' &&
+      capital(role, option) < weightOf(members)
+    )
+      throw new Unspecified('the capital while both the old and the new holder of a quota are in office');
     const isEnough = (set: Grant[]) =>
       typeof count === 'object'
         ? weightOf(set) >= needed(count.weight, capital(role, option))
@@ -322,7 +308,11 @@ const empoweredBy = ({ scope, status, options }: Reading): string[] =>
   );
 
 /** The party's record and those of its holdings, at any depth. */
-export const recordsOf = (world: World, party: string, seen: string[] = []): [string, Company][] => {
+export const recordsOf = <T extends { people: Grant[] }>(
+  world: Record<string, T>,
+  party: string,
+  seen: string[] = [],
+): [string, T][] => {
   const company = headOffice(party);
   const record = world[company];
   if (!record || seen.includes(company)) return [];

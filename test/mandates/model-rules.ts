@@ -126,7 +126,13 @@ export const factsIn = (rules: Rule[]): string[] =>
     ...optionsOf(rule, anyLargeAct).flatMap(({ needs }) => needs),
   ]);
 
-export const plain = (role: string): string => role.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
+const plainRoles = new Map<string, string>();
+
+export const plain = (role: string): string => {
+  const found = plainRoles.get(role) ?? role.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
+  plainRoles.set(role, found);
+  return found;
+};
 
 const families = [
   ['diretor', 'diretora', 'diretores'],
@@ -145,8 +151,8 @@ export const needed = (count: Count, total: number): number =>
   Math.max(1, count === 'all' ? total : count === 'majority' ? Math.floor(total / 2) + 1 : count);
 
 /** What restriction 2 needs to know of a company's people. */
-export type Roster = {
-  pool: (role: string, alternative: Alternative) => Grant[];
+export type Roster<Member = Grant> = {
+  pool: (role: string, alternative: Alternative) => Member[];
   capital: (role: string, option: Option) => number;
 };
 

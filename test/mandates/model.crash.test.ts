@@ -2,11 +2,14 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openModelDesk } from './compare.ts';
 import { disagreements, seedsFrom } from './trial.ts';
 
-test.each([1_000, 2_000, 3_000, 4_000])(
-  'real orders agree with the reference model in 500 stories from seed %i',
+// A batch takes about 30 seconds on an idle machine.
+const firstSeeds = Array.from({ length: 20 }, (_, n) => 1_000 + n * 100);
+
+test.each(firstSeeds)(
+  'real orders agree with the reference model in 100 stories from seed %i',
   async (first) => {
     const desk = await openModelDesk();
     onTestFinished(desk.close);
-    expect((await disagreements(desk, seedsFrom(first, 500))).join('\n')).toBe('');
+    expect((await disagreements(desk, seedsFrom(first, 100))).join('\n')).toBe('');
   },
 );

@@ -1,18 +1,22 @@
 /**
  * A story is a few companies and what happens to them. Records have the fields of a mandates file, in a short
  * form: a person or company is a letter ("P2" is a branch of "P"), a date is a number of days from today, and an
- * amount is whole reais.
+ * amount is whole reais. An instant is a number of days from the start of today: -0.5 is yesterday's noon.
  */
 
-export type Dated = { key: number; from?: number; until?: number };
+type Dated = { key: number; from?: number; until?: number };
+export type Instrument = Dated & { delegatedFrom?: number; revokedAt?: number };
+export type Entry = Dated & { instrument?: number };
 export type Scoped = { powers?: string[]; channels?: string[]; products?: string[] };
-export type Limit = Scoped & { per: string; upTo: number };
+/** `rule` is the key of the rule, if a template states the limit. */
+export type Limit = Scoped & { per: string; upTo: number; rule?: number };
 
-export type Grant = Dated & {
+export type Grant = Entry & {
   who: string;
   role: string;
   afterTerm?: 'stays' | 'unconfirmed';
   afterTermUntil?: number;
+  revokedAt?: number;
   upTo?: number;
   limits?: Limit[];
   weight?: number;
@@ -34,7 +38,7 @@ export type Alternative = {
   needs?: string[];
 };
 
-export type Rule = Dated &
+export type Rule = Entry &
   Omit<Scoped, 'powers'> & {
     power: '*' | string[];
     exceptPowers?: string[];
@@ -51,16 +55,22 @@ export type Rule = Dated &
     addsSigners?: true;
   };
 
-export type Approval = Dated & {
+export type Approval = Entry & {
   fact: string;
   holds?: false;
   upTo?: number;
   powers?: string[];
   contract?: string;
 };
-export type Company = { active?: boolean; people: Grant[]; rules: Rule[]; approvals: Approval[] };
+export type Company = {
+  active?: boolean;
+  instruments: Instrument[];
+  people: Grant[];
+  rules: Rule[];
+  approvals: Approval[];
+};
 export type World = Record<string, Company>;
-export type Section = 'people' | 'rules' | 'approvals';
+export type Section = 'instruments' | 'people' | 'rules' | 'approvals';
 
 export type Request = {
   area: keyof typeof areas;
@@ -73,9 +83,10 @@ export type Request = {
   requestedBy?: string;
 };
 
-export type Change = { do: 'change'; company: string } & (
+/** `and` is stored in the same version. */
+export type Change = { do: 'change'; company: string; and?: Change } & (
   | { active: boolean }
-  | { section: Section; add: Grant | Rule | Approval }
+  | { section: Section; add: Instrument | Grant | Rule | Approval }
   | { section: Section; remove: number }
   /** A null removes the field. */
   | { section: Section; edit: number; set: Record<string, unknown> }
@@ -96,11 +107,14 @@ export const areas: Record<'JUR01' | 'JUR02', { product?: string; guarantorPower
   JUR02: { product: 'giro', guarantorPower: 'sign_receipt_term' },
 };
 
-export const sections: Section[] = ['people', 'rules', 'approvals'];
+export const sections: Section[] = ['instruments', 'people', 'rules', 'approvals'];
 export const isCompany = (who: string): boolean => who >= 'P';
 export const headOffice = (company: string): string => company.charAt(0);
 
-export const changed = (world: World, change: Change): World => {
+/** The instant at which a step begins. Step -1 stores the first records. */
+export const instantOf = (step: number): number => (step + 2) / 1000;
+
+const changedOnce = (world: World, change: Change): World => {
   const record = world[change.company];
   if (!record) return world;
   if ('active' in change) return { ...world, [change.company]: { ...record, active: change.active } };
@@ -112,6 +126,9 @@ export const changed = (world: World, change: Change): World => {
   const entries = [...record[change.section].flatMap(edited), ...('add' in change ? [change.add] : [])];
   return { ...world, [change.company]: { ...record, [change.section]: entries } };
 };
+
+export const changed = (world: World, change: Change): World =>
+  change.and ? changed(changedOnce(world, change), change.and) : changedOnce(world, change);
 
 /** Thrown by the model if the manual allows more than one result. The generator then draws another step. */
 export class Unspecified extends Error {}

@@ -7,8 +7,8 @@ import { type Story, Unspecified } from './story.ts';
 type Failure = { story: Story; difference: Difference };
 
 const optionalFields =
-  /^([P-S]|active|from|until|afterTermUntil|upTo|above|limits|suspended|reservations|access|delegatedBy|channels|products|powers|exceptPowers|needs|notTogether|mandatory|contract)$/;
-const lists = /^(steps|people|rules|approvals|signers|deceased|who|parties)$/;
+  /^([P-S]|active|from|until|afterTermUntil|upTo|above|limits|suspended|reservations|access|delegatedBy|channels|products|powers|exceptPowers|needs|notTogether|mandatory|contract|instrument|delegatedFrom|revokedAt|and)$/;
+const lists = /^(steps|instruments|people|rules|approvals|signers|deceased|who|parties)$/;
 
 /** Copies of a value that each lack one list item or optional field, outer ones first. */
 const smaller = (value: unknown, field = ''): unknown[] => {

@@ -1,7 +1,7 @@
 /** Turns a story's short forms into a mandates file and API requests. */
 import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
 import { factsIn, templates } from './model-rules.ts';
-import { type Company, isCompany, type Request, type World } from './story.ts';
+import { type Company, instantOf, isCompany, type Request, type World } from './story.ts';
 
 export const today = (): string => new Date().toLocaleDateString('en-CA', { timeZone: 'America/Sao_Paulo' });
 
@@ -13,7 +13,14 @@ export const namesOf = (play: number) => {
     letters.set(document, who);
     return document;
   };
-  return { day: today(), documentOf, letterOf: (document: string) => letters.get(document) ?? document };
+  /** When each step began. */
+  const starts = new Map<number, string>();
+  return {
+    day: today(),
+    starts,
+    documentOf,
+    letterOf: (document: string) => letters.get(document) ?? document,
+  };
 };
 
 export type Names = ReturnType<typeof namesOf>;
@@ -21,6 +28,11 @@ export type Names = ReturnType<typeof namesOf>;
 const dates = ['from', 'until', 'afterTermUntil'];
 const amounts = ['upTo', 'above', 'limite', 'porAto', 'porMes'];
 const documents = ['cpf', 'cnpj', 'for', 'mandatory', 'notTogether'];
+
+const timestampOf = ({ day, starts }: Names, instant: number): string | undefined =>
+  instant > 0 && instant < 0.5
+    ? [...starts].find(([step]) => instantOf(step) >= instant)?.[1]
+    : new Date(Date.parse(`${day}T00:00:00-03:00`) + instant * 86_400_000).toISOString();
 
 const spelledOut = (names: Names, value: unknown, field = ''): unknown => {
   if (Array.isArray(value)) return value.map((item) => spelledOut(names, item, field));
@@ -30,14 +42,17 @@ const spelledOut = (names: Names, value: unknown, field = ''): unknown => {
     );
   if (dates.includes(field))
     return new Date(Date.parse(names.day) + Number(value) * 86_400_000).toISOString().slice(0, 10);
+  if (field === 'revokedAt') return timestampOf(names, Number(value));
+  if (field === 'instrument' || field === 'delegatedFrom') return `i${value}`;
   if (amounts.includes(field)) return `${value}.00`;
   return documents.includes(field) ? names.documentOf(String(value)) : value;
 };
 
-const companyFor = (cnpj: string, { people, rules, approvals, ...rest }: Company) => ({
+const companyFor = (cnpj: string, { instruments, people, rules, approvals, ...rest }: Company) => ({
   cnpj,
   name: `Empresa ${cnpj}`,
   ...rest,
+  instruments: instruments.map(({ key, ...one }) => ({ id: `i${key}`, kind: 'outro', ...one })),
   people: people.map(({ key: _, who, ...grant }) => ({
     [isCompany(who) ? 'cnpj' : 'cpf']: who,
     name: who,

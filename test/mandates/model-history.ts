@@ -1,0 +1,63 @@
+/** The reference model of the mandate at a past instant, written from "When a signature counts" in docs/orders.md. */
+import { distinct } from './model-party.ts';
+import { instrumentsFrom } from './model-terms.ts';
+import { type Company, type Entry, type Grant, type Instrument, sections, type World } from './story.ts';
+
+export type Version = { at: number; world: World };
+
+type Form = Entry & Partial<Grant>;
+
+/** Whether the nth version gave an entry a first day: its own, or that of an instrument that came with it. */
+const isBackdated = (history: Company[], forms: (Form | undefined)[], n: number): boolean => {
+  const [form, record, before] = [forms[n], history[n], history[n - 1]];
+  if (!form || !record || !before) return false;
+  if (form.from !== undefined) return form.from !== forms[n - 1]?.from;
+  const isNew = ({ key }: Instrument) => !before.instruments.some((one) => one.key === key);
+  return (
+    !forms[n - 1] &&
+    instrumentsFrom(record, form.instrument).some((one) => isNew(one) && one.from !== undefined)
+  );
+};
+
+const hasFirstDay = (record: Company | undefined, form: Form | undefined): boolean =>
+  !!record &&
+  !!form &&
+  [form, ...instrumentsFrom(record, form.instrument)].some(({ from }) => from !== undefined);
+
+/** An entry in the first of these versions, as the later ones correct it. */
+const corrected = (history: Company[], forms: (Form | undefined)[]): object[] => {
+  const [first, last] = [forms[0], forms.findLast(Boolean)];
+  const backdated = forms.findLast((_, n) => isBackdated(history, forms, n));
+  const written = (hasFirstDay(history.at(-1), forms.at(-1)) && backdated) || first;
+  if (!written || !last) return [];
+  const { from, until, afterTerm, afterTermUntil } = last;
+  const revokedAt = Math.min(first?.revokedAt ?? Infinity, last.revokedAt ?? Infinity);
+  const instrument = written.instrument ?? last.instrument;
+  return [{ ...written, from, until, afterTerm, afterTermUntil, revokedAt, instrument }];
+};
+
+const correctedInstrument = (forms: (Instrument | undefined)[]): object[] => {
+  const last = forms.findLast(Boolean);
+  const revokedAt = Math.min(forms[0]?.revokedAt ?? Infinity, last?.revokedAt ?? Infinity);
+  return [{ ...forms.find(Boolean), from: last?.from, until: last?.until, revokedAt }];
+};
+
+/** The version that was stored at a step, with the dates and the dated entries of later versions. */
+export const worldAt = (versions: Version[], at: number): World => {
+  const later = versions.slice(versions.findLastIndex((version) => version.at <= at));
+  const world = structuredClone(later[0]?.world ?? {});
+  for (const [company, record] of Object.entries(world)) {
+    const history = later.flatMap((version) => version.world[company] ?? []);
+    for (const section of sections) {
+      const lists = history.map((one): Entry[] => one[section]);
+      const entries = distinct(lists.flat().map(({ key }) => key))
+        .sort((a, b) => a - b)
+        .map((key) => lists.map((list) => list.find((entry) => entry.key === key)))
+        .flatMap((forms) =>
+          section === 'instruments' ? correctedInstrument(forms) : corrected(history, forms),
+        );
+      Object.assign(record, { [section]: entries });
+    }
+  }
+  return world;
+};

@@ -1,0 +1,106 @@
+/** The reference model of who is in office, written from "Terms and revocation" in docs/mandates.md. */
+import { plain } from './model-rules.ts';
+import { type Company, type Entry, type Grant, type Instrument, instantOf, type World } from './story.ts';
+
+/** A grant with its effective dates. It is in office in [begins, ends), which `isInOffice` says of one instant. */
+export type Term = Grant &
+  Dates & { source: Term | undefined; begins: number; ends: number; isInOffice: boolean };
+
+/** A record at one instant. */
+export type Mandate = Omit<Company, 'people'> & { people: Term[] };
+export type Mandates = Record<string, Mandate>;
+
+type Dates = { from: number; until: number; revokedAt: number };
+
+/** An instrument and those that it is delegated from. */
+export const instrumentsFrom = (record: Company, key: number | undefined): Instrument[] => {
+  const found = record.instruments.find((one) => one.key === key);
+  return found ? [found, ...instrumentsFrom(record, found.delegatedFrom)] : [];
+};
+
+const narrowest = (all: Partial<Dates>[]): Dates => ({
+  from: Math.max(...all.map(({ from = -Infinity }) => from)),
+  until: Math.min(...all.map(({ until = Infinity }) => until), Infinity),
+  revokedAt: Math.min(...all.map(({ revokedAt = Infinity }) => revokedAt)),
+});
+
+/** The dates of an entry within those of its chain. */
+export const effectiveDates = (record: Company, entry: Entry): Dates =>
+  narrowest([entry, ...instrumentsFrom(record, entry.instrument)]);
+
+const compare = (a: number, b: number): number => Number(a > b) - Number(a < b);
+
+export const chainOf = (term: Term | undefined): Term[] => (term ? [term, ...chainOf(term.source)] : []);
+
+const isVoid = (term: Term): boolean =>
+  chainOf(term).some(({ from, until, revokedAt }) => from > until || revokedAt <= from);
+
+const termsOf = (record: Company, now: number): Term[] => {
+  const grantsOf = (who: string, role: string): Term[] =>
+    record.people.filter((one) => one.who === who && plain(one.role) === plain(role)).map(linked);
+  const sourceOf = ({ delegatedBy, instrument }: Grant, from: number): Term | undefined => {
+    const all = delegatedBy ? grantsOf(delegatedBy.cpf, delegatedBy.role) : [];
+    const above = instrumentsFrom(record, instrument).slice(1);
+    const named = all.filter((one) => above.some(({ key }) => key === one.instrument));
+    const terms = (named.length > 0 ? named : all).toSorted(
+      (a, b) => compare(a.from, b.from) || compare(a.revokedAt, b.revokedAt),
+    );
+    return terms.findLast((one) => one.from <= from) ?? terms[0];
+  };
+  const linked = (grant: Grant): Term => {
+    const dates = effectiveDates(record, grant);
+    const source = sourceOf(grant, dates.from);
+    const revokedAt = Math.min(dates.revokedAt, source?.revokedAt ?? Infinity);
+    return { ...grant, ...dates, revokedAt, source, begins: dates.from, ends: -Infinity, isInOffice: false };
+  };
+  const beginningOf = ({ who, role, from, revokedAt }: Term): number =>
+    Math.max(
+      from,
+      ...grantsOf(who, role)
+        .map((other) => other.revokedAt)
+        .filter((instant) => Math.floor(instant) === from && instant < revokedAt),
+    );
+  const timed = (term: Term): Term => {
+    if (isVoid(term)) return term;
+    const source = term.source && timed(term.source);
+    const next = grantsOf(term.who, term.role)
+      .filter((one) => !isVoid(one))
+      .map(beginningOf)
+      .filter((instant) => instant > beginningOf(term));
+    const { until } = narrowest(instrumentsFrom(record, term.instrument));
+    const extended = term.afterTerm
+      ? Math.min((term.afterTermUntil ?? Infinity) + 1, until + 1, ...next)
+      : -Infinity;
+    const begins = Math.max(beginningOf(term), source?.begins ?? -Infinity);
+    const ends = Math.min(Math.max(term.until + 1, extended), term.revokedAt, source?.ends ?? Infinity);
+    return { ...term, source, begins, ends, isInOffice: begins <= now && now < ends };
+  };
+  return record.people.map((grant) => timed(linked(grant)));
+};
+
+/** The terms that count towards the capital of a day. */
+export const heldOn = (terms: Term[], day: number): Term[] => {
+  const held = terms.filter(({ begins, ends }) => begins < ends && Math.floor(begins) <= day && day < ends);
+  const isReplaced = (one: Term) =>
+    Math.floor(one.revokedAt) === day && held.some(({ begins }) => begins >= day && begins > one.begins);
+  return held.filter((one) => !isReplaced(one));
+};
+
+/** The records at a step. A revoked rule or approval counts as one that ended yesterday. */
+export const mandatesAt = (world: World, step: number): Mandates => {
+  const now = instantOf(step);
+  const mandateOf = (record: Company): Mandate => {
+    const dated = <T extends Entry>(entry: T): T => {
+      const { from, until, revokedAt } = effectiveDates(record, entry);
+      return { ...entry, from, until: revokedAt <= now ? -1 : until };
+    };
+    const { rules, approvals } = record;
+    return {
+      ...record,
+      people: termsOf(record, now),
+      rules: rules.map(dated),
+      approvals: approvals.map(dated),
+    };
+  };
+  return Object.fromEntries(Object.entries(world).map(([id, record]) => [id, mandateOf(record)]));
+};
