@@ -88,7 +88,12 @@ const answerIncidents = (
   { pathname, searchParams }: URL,
   sent: string,
 ): [number, unknown] => {
-  const shown = (index: number) => ({ ...incidents[index], sys_id: String(index), number: `INC${index}` });
+  const shown = (index: number) => ({
+    state: '1',
+    ...incidents[index],
+    sys_id: String(index),
+    number: `INC${index}`,
+  });
   if (method === 'GET') {
     const [, id] =
       /^correlation_id=(.+)\^stateNOT IN6,7,8\^/.exec(searchParams.get('sysparm_query') ?? '') ?? [];

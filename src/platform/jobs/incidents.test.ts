@@ -3,14 +3,19 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { probeServiceNow, reportOutcome } from './incidents.ts';
+import { configuredServiceNow, probeServiceNow, reportOutcome } from './incidents.ts';
 
 type Row = Record<string, string | undefined>;
 
 const foreign = { sys_id: 's0', number: 'INC0', state: '2', correlation_id: 'cards' };
 
 /** The Table API, with one open incident of another team. */
-const startInstance = async ({ ignoresClause = false, closeCode = 'Resolved by request', readOnly = '' }) => {
+const startInstance = async ({
+  ignoresClause = false,
+  closeCode = 'Resolved by request',
+  readOnly = '',
+  hidden = '',
+}) => {
   const rows: Row[] = [{ ...foreign }];
   const server = createServer(async (request, response) => {
     const json = (status: number, body: object) => response.writeHead(status).end(JSON.stringify(body));
@@ -18,7 +23,11 @@ const startInstance = async ({ ignoresClause = false, closeCode = 'Resolved by r
     const { [readOnly]: _, ...body }: Row = JSON.parse((await text(request)) || '{}');
     if (request.method === 'GET') {
       const wanted = /correlation_id=([^^]*)/.exec(searchParams.get('sysparm_query') ?? '')?.[1];
-      const fields = searchParams.get('sysparm_fields')?.split(',') ?? [];
+      const fields =
+        searchParams
+          .get('sysparm_fields')
+          ?.split(',')
+          .filter((name) => name !== hidden) ?? [];
       const result = rows
         .filter((row) => row.state !== '6' && (ignoresClause || row.correlation_id === wanted))
         .slice(0, Number(searchParams.get('sysparm_limit')))
@@ -79,4 +88,33 @@ it.each([`lastro:${'x'.repeat(120)}`, 'lastro:a^b'])('finds the incident of %s a
   await instance.report('boom', { id });
   expect(await instance.report(undefined, { id: `${id}2` })).toBe('');
   expect(await instance.report(undefined, { id })).toContain('INC1 is resolved');
+});
+
+it("leaves another installation's incident alone, and adopts one that names no installation", async () => {
+  using instance = await startInstance({});
+  const at = (PUBLIC_URL: string) => ({
+    installation:
+      configuredServiceNow({ SERVICENOW_URL: instance.serviceNow.url, SERVICENOW_TOKEN: 't', PUBLIC_URL })
+        ?.installation ?? '',
+  });
+  const [production, staging] = [at('https://desk.example'), at('https://staging.desk.example/')];
+  expect(await instance.report('boom', production)).toContain('INC1 is open');
+  expect(await instance.report(undefined, staging)).toBe('');
+  expect(await instance.report()).toBe('');
+  expect(await instance.report('boom', staging)).toContain('INC2 is open');
+  expect(await instance.report(undefined, production)).toContain('INC1 is resolved');
+  expect(await instance.report('boom')).toContain('INC3 is open');
+  expect(await instance.report(undefined, production)).toContain('INC3 is resolved');
+});
+
+it('takes an incident with a hidden state for neither open nor resolved', async () => {
+  using instance = await startInstance({ hidden: 'state' });
+  await instance.report('boom');
+  expect(await instance.report()).toContain('hides the state of INC1');
+  expect(await instance.report('boom')).toContain('INC2 is open');
+});
+
+it('says that it cannot resolve an incident whose correlation id was not stored', async () => {
+  using instance = await startInstance({ readOnly: 'correlation_id' });
+  expect(await instance.report('boom')).toContain('did not keep the correlation_id of INC1');
 });

@@ -7,8 +7,13 @@ import { connectionsOf } from '../connections/connections.ts';
 import type { ServiceNowConnection } from '../connections/definition.ts';
 import type { HttpClient } from '../connections/http-client.ts';
 
-/** A ServiceNow instance's Table API. `token` is a fixed bearer token in place of `auth`. */
-export type ServiceNow = ServiceNowConnection & { readonly token?: string };
+/** A ServiceNow instance's Table API. */
+export type ServiceNow = ServiceNowConnection & {
+  /** A fixed bearer token in place of `auth`. */
+  readonly token?: string;
+  /** The host of PUBLIC_URL. It tells apart the installations, such as staging and production, that share an instance. */
+  readonly installation?: string;
+};
 
 /** The topic of an incident. Each subject has at most one open incident, found by `id`. */
 export type Subject = {
@@ -25,6 +30,7 @@ const incidentSchema = z.object({
   sys_id: z.string().regex(/^\w+$/),
   number: z.string(),
   correlation_id: z.string().optional(),
+  correlation_display: z.string().optional(),
   state: z.string().optional(),
 });
 
@@ -97,11 +103,22 @@ const correlationId = (id: string): string =>
     ? id
     : `${id.replaceAll('^', '_').slice(0, 83)}:${hash('sha256', id).slice(0, 16)}`;
 
-/** ServiceNow drops a clause that is invalid or that an ACL forbids, so each row is compared with the query again. */
+/** The end of `correlation_display` that names the installation. It is cut to fit that field's 100 characters. */
+const markOf = ({ installation }: ServiceNow): string =>
+  installation === undefined ? '' : ` @ ${installation.slice(0, 70)}`;
+
+/** An incident that names no installation is from an earlier release, or from one without PUBLIC_URL. */
+const isOfInstallation = (serviceNow: ServiceNow, { correlation_display: display = '' }: Incident): boolean =>
+  ['', markOf(serviceNow)].includes(/ @ \S+$/.exec(display)?.[0] ?? '');
+
+/**
+ * ServiceNow drops a clause that is invalid or that an ACL forbids, so each row is compared with the query again.
+ * `unreadable` is an own incident whose state is hidden, so it may have ended.
+ */
 const findOpen = async (
   serviceNow: ServiceNow,
   subjectId: string,
-): Promise<{ found: Incident | undefined; hasForeign: boolean }> => {
+): Promise<{ found: Incident | undefined; unreadable: Incident | undefined; hasForeign: boolean }> => {
   const id = correlationId(subjectId);
   const query = new URLSearchParams({
     sysparm_query: `correlation_id=${id}^stateNOT IN${endedStates.join(',')}^ORDERBYDESCsys_created_on`,
@@ -109,8 +126,10 @@ const findOpen = async (
     sysparm_limit: '100',
   });
   const rows = await call(serviceNow, z.array(incidentSchema), 'GET', `?${query}`);
+  const own = rows.filter((row) => row.correlation_id === id && isOfInstallation(serviceNow, row));
   return {
-    found: rows.find((row) => row.correlation_id === id && !endedStates.includes(row.state ?? '')),
+    found: own.find(({ state }) => state && !endedStates.includes(state)),
+    unreadable: own.find(({ state }) => !state),
     // ServiceNow compares text without regard to case.
     hasForeign: rows.some((row) => row.correlation_id?.toLowerCase() !== id.toLowerCase()),
   };
@@ -119,7 +138,7 @@ const findOpen = async (
 /**
  * Opens an incident with `description`, or adds `again` as a work note to the open one. Returns the incident
  * number. CPFs, e-mail addresses and phone numbers are masked, since the texts quote errors and are stored in
- * another system.
+ * another system. `notice` is told if the new incident cannot be resolved later; an error would cause a retry, and a duplicate.
  * @throws Error if the request to ServiceNow fails
  */
 export const openIncident = async (
@@ -129,7 +148,10 @@ export const openIncident = async (
     again,
     description,
     severity = 'warning',
-  }: { again: string; description: string; severity?: keyof typeof urgencies },
+    notice,
+  }: { again: string; description: string; severity?: keyof typeof urgencies } & Partial<
+    Pick<IncidentDeps, 'notice'>
+  >,
 ): Promise<string> => {
   // If the filter is ignored, a second incident is better than none.
   const { found } = await findOpen(serviceNow, subject.id);
@@ -137,15 +159,20 @@ export const openIncident = async (
     await call(serviceNow, incidentSchema, 'PATCH', `/${found.sys_id}`, { work_notes: maskText(again) });
     return found.number;
   }
+  const mark = markOf(serviceNow);
   const made = await call(serviceNow, incidentSchema, 'POST', '', {
     correlation_id: correlationId(subject.id),
-    correlation_display: subject.part,
+    correlation_display: `${subject.part.slice(0, 100 - mark.length)}${mark}`,
     short_description: maskText(subject.title).slice(0, 160),
     description: maskText(description),
     urgency: urgencies[severity],
     impact: '2',
     ...(serviceNow.assignmentGroup ? { assignment_group: serviceNow.assignmentGroup } : {}),
   });
+  if (made.correlation_id !== correlationId(subject.id))
+    notice?.(
+      `ServiceNow did not keep the correlation_id of ${made.number}, so Lastro cannot resolve it. Allow its user to read and write incident.correlation_id.`,
+    );
   return made.number;
 };
 
@@ -158,10 +185,14 @@ export const resolveIncident = async (
   subject: Pick<Subject, 'id'>,
   notes: string,
 ): Promise<string | undefined> => {
-  const { found, hasForeign } = await findOpen(serviceNow, subject.id);
+  const { found, unreadable, hasForeign } = await findOpen(serviceNow, subject.id);
   if (!found && hasForeign) throw filterIgnored();
+  if (!found && unreadable)
+    throw new Error(
+      `ServiceNow hides the state of ${unreadable.number}. Allow its user to read incident.state.`,
+    );
   if (!found) return undefined;
-  const { state = resolved } = await call(serviceNow, incidentSchema, 'PATCH', `/${found.sys_id}`, {
+  const { state = '' } = await call(serviceNow, incidentSchema, 'PATCH', `/${found.sys_id}`, {
     state: resolved,
     close_code: serviceNow.closeCode ?? 'Resolved by request',
     close_notes: maskText(notes),
@@ -174,14 +205,15 @@ export const resolveIncident = async (
 
 /** Returns the configured ServiceNow instance, if any. @throws ExpectedError for a URL without a token */
 export const configuredServiceNow = (
-  config: Pick<Config, 'SERVICENOW_URL' | 'SERVICENOW_TOKEN' | 'LASTRO_CONNECTIONS'>,
+  config: Pick<Config, 'SERVICENOW_URL' | 'SERVICENOW_TOKEN' | 'LASTRO_CONNECTIONS' | 'PUBLIC_URL'>,
 ): ServiceNow | undefined => {
   const { SERVICENOW_URL: url, SERVICENOW_TOKEN: token } = config;
   const { servicenow } = connectionsOf(config);
-  if (servicenow) return servicenow;
+  const own = config.PUBLIC_URL ? { installation: new URL(config.PUBLIC_URL).host } : {};
+  if (servicenow) return { ...servicenow, ...own };
   if (url === undefined) return undefined;
   if (token === undefined) throw new ExpectedError('SERVICENOW_URL is set, but SERVICENOW_TOKEN is not');
-  return { url, token };
+  return { url, token, ...own };
 };
 
 export type IncidentDeps = {
@@ -207,6 +239,7 @@ export const reportOutcome = async (
       return;
     }
     const opened = await openIncident(serviceNow, subject, {
+      notice,
       again: `Failed again: ${error}`,
       description: `${subject.title}: ${error}\nCommitted work is kept, and the next run resumes from there. See ${docs}.`,
     });

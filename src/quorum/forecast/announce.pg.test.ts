@@ -31,7 +31,8 @@ it('notifies an area of each loss once, and keeps one incident open while losses
   const server = createServer(async (request, response) => {
     let text = '';
     for await (const chunk of request) text += String(chunk);
-    if (request.method === 'POST') incidents.push({ ...JSON.parse(text), sys_id: '1', number: 'INC1' });
+    if (request.method === 'POST')
+      incidents.push({ ...JSON.parse(text), sys_id: '1', number: 'INC1', state: '1' });
     if (request.method === 'PATCH') Object.assign(incidents[0] ?? {}, JSON.parse(text));
     const open = incidents.filter(({ state }) => state !== '6');
     response.setHeader('content-type', 'application/json');
