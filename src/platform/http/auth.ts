@@ -152,7 +152,7 @@ export type TrustedIssuer = RightsRules & {
 /** Cognito's access tokens have no `aud`: their client id takes its place. */
 const checkAudience = (payload: JWTPayload, { audience, preset }: TrustedIssuer): void => {
   const { isAccessToken }: Preset = presets[preset ?? 'generic'];
-  if (isAccessToken && !isAccessToken(payload)) throw refused('it is not an access token');
+  if (!isAccessToken(payload)) throw refused('it is not an access token');
   const found = [payload.aud ?? [], preset === 'cognito' ? String(payload.client_id) : []].flat();
   const expected = [audience].flat();
   if (!found.some((name) => expected.includes(name)))
@@ -180,7 +180,18 @@ export const openVerifier = (
         issuer: iss,
         clockTolerance: 5,
         requiredClaims: ['exp'],
-        algorithms: ['RS256', 'PS256', 'ES256', 'ES384', 'EdDSA'],
+        algorithms: [
+          'RS256',
+          'RS384',
+          'RS512',
+          'PS256',
+          'PS384',
+          'PS512',
+          'ES256',
+          'ES384',
+          'ES512',
+          'EdDSA',
+        ],
       });
       checkAudience(payload, found.trusted);
       const rights = rightsOf(payload, found.trusted, session);

@@ -1,4 +1,4 @@
-import type { JWTPayload } from 'jose';
+import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 import { afterAll, describe, expect, it } from 'vitest';
 import { startIssuer } from '../../../test/services/issuer.ts';
 import { parseConfig } from '../config.ts';
@@ -269,4 +269,36 @@ it.each<[string, JWTPayload]>([
   ['cognito', { sub: uuid, token_use: 'id' }],
 ])('refuses an ID token of %s that has the audience of the API (case %#)', async (preset, claims) => {
   await expect(principalOf({ aud, ...claims }, { preset })).rejects.toThrow('it is not an access token');
+});
+
+it.each<JWTPayload>([{ nonce: 'n' }, { at_hash: 'h', azp: aud }, { typ: 'ID' }, { token_use: 'id' }])(
+  'refuses an ID token with %o without a preset',
+  async (claims) => {
+    const token = { aud, sub: uuid, roles: ['reader'], client_id: undefined, scope: undefined, ...claims };
+    await expect(principalOf(token, { roles })).rejects.toThrow('not an access token');
+  },
+);
+
+it('accepts an access token that repeats the nonce', async () => {
+  const principal = await principalOf({ aud, azp: 'web', sub: uuid, nonce: 'n', scope: 'orders:read' });
+  expect(hasScope(principal, 'orders:read')).toBe(true);
+});
+
+it.each([[[90000000094]], [90000000094], [[{ cpf: '90000000094' }]]])(
+  'the claim clients limits a token if it is %j',
+  async (clients) => {
+    const principal = await principalOf({ aud, azp: 'web', scope: 'lake:read', clients });
+    expect(hasScope(forScope(principal, 'lake:read'), 'lake:read')).toBe(false);
+  },
+);
+
+it.each(['RS512', 'PS384', 'ES512'])('accepts a token signed with %s', async (alg) => {
+  const { publicKey, privateKey } = await generateKeyPair(alg);
+  const jwks = { keys: [await exportJWK(publicKey)] };
+  const token = await new SignJWT({ iss: issuer.url, aud, client_id: 'motor' })
+    .setProtectedHeader({ alg })
+    .setExpirationTime('1m')
+    .sign(privateKey);
+  const authenticate = openAuthentication({ issuer: issuer.url, audience: aud, jwks });
+  expect(await authenticate(`Bearer ${token}`)).toMatchObject({ clientId: 'motor' });
 });

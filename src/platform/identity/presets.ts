@@ -24,7 +24,7 @@ export type Preset = {
   /** The claim that proves that a person signed in, if the token has it. */
   readonly personEvidence: (payload: JWTPayload) => string | undefined;
   /** Tells an access token from an ID token, which has the same audience if the portal and the API share a client. */
-  readonly isAccessToken?: (payload: JWTPayload) => boolean;
+  readonly isAccessToken: (payload: JWTPayload) => boolean;
 };
 
 const standard: ClaimNames = {
@@ -45,7 +45,16 @@ const firstPresent =
 /** Each follows the vendor's reference of access token claims; `identity.test.ts` names the pages. */
 export const presets = {
   /** RFC 9068, section 2.2.1: `auth_time` and `amr` describe the authentication of a resource owner. */
-  generic: { claims: standard, personEvidence: firstPresent('auth_time', 'amr') },
+  generic: {
+    claims: standard,
+    personEvidence: firstPresent('auth_time', 'amr'),
+    // Some issuers copy `nonce` into access tokens, so it marks an ID token only if there is no scope or client id.
+    isAccessToken: ({ typ, token_use, at_hash, c_hash, nonce, scope, scp, client_id }) =>
+      typ !== 'ID' &&
+      token_use !== 'id' &&
+      (at_hash ?? c_hash) === undefined &&
+      (nonce === undefined || (scope ?? scp ?? client_id) !== undefined),
+  },
   keycloak: {
     claims: { ...standard, roles: ['realm_access.roles', 'resource_access.{audience}.roles', 'groups'] },
     personEvidence: firstPresent('auth_time'),

@@ -74,6 +74,14 @@ const wordsOf = (payload: JWTPayload, paths: readonly string[]): string[] =>
       : texts.flatMap((text) => text.match(/[^ ]+/g) ?? []);
   });
 
+/** The customers to which a token is limited. A value that is not text still limits it: dropping it would lift the limit. */
+const customersOf = (payload: JWTPayload, paths: readonly string[]): string[] => [
+  ...wordsOf(payload, paths),
+  ...paths
+    .flatMap((path) => claimAt(payload, path) ?? [])
+    .flatMap((item) => (typeof item === 'string' ? [] : JSON.stringify(item))),
+];
+
 /** The user names and e-mail addresses in a token, in lower case. */
 export const namesOf = (payload: JWTPayload, paths: readonly string[]): string[] => [
   ...new Set(textsOf(payload, paths).map((name) => name.toLowerCase())),
@@ -146,7 +154,7 @@ export const rightsOf = (payload: JWTPayload, rules: RightsRules, session: boole
       scopes.length > 0 ? [{ source, scopes, areas }] : [],
     ),
     sharedAreas,
-    clients: wordsOf(payload, claims.clients),
+    clients: customersOf(payload, claims.clients),
     notes: [
       ...(ignored && carried.length > 0 ? [`The token's scopes are ignored: ${ignored}.`] : []),
       ...(unmapped.length > 0 ? [`Roles and groups that are not mapped: ${unmapped.join(', ')}.`] : []),
