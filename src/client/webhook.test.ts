@@ -24,6 +24,7 @@ describe('webhook verification', () => {
     ['either secret of a rotation', [otherSecret, secret], () => ({ body, headers: signed() })],
   ])('accepts %s', (_name, secrets, request) => {
     expect(verifyWebhook(secrets, request())).toEqual(JSON.parse(body));
+    expect(verifyWebhook(secrets, request()).type).toBe(JSON.parse(body).type);
   });
 
   it.each([

@@ -2,8 +2,21 @@ import { Buffer } from 'node:buffer';
 import { Webhook, WebhookVerificationError } from 'standardwebhooks';
 import type { Message, WebhookTest } from './openapi.ts';
 
+/** What `POST /v1/receivers/test` sends. */
+type TestMessage = {
+  type: 'test';
+  id: string;
+  at: string;
+  /** @deprecated Never sent. Declared so that programs written for 0.3.0 compile. */
+  arrived: WebhookTest['arrived'];
+  /** @deprecated Never sent. */
+  milliseconds: WebhookTest['milliseconds'];
+  /** @deprecated Never sent. */
+  error: WebhookTest['error'];
+};
+
 /** The body of a webhook. Later versions may add types, so ignore those that you do not know. */
-export type WebhookMessage = Message | WebhookTest;
+export type WebhookMessage = Message | TestMessage;
 
 export type WebhookRequest = {
   /** The body exactly as it was received. JSON that was parsed and serialized again does not verify. */

@@ -48,6 +48,7 @@ describe('the OpenAPI document', () => {
       const { responses, security } = operation;
       const errors = Object.entries(responses).filter(([status]) => Number(status) >= 400);
       const expected = ['429', '500', '503', ...(security?.length === 0 ? [] : ['401', '403'])];
+      if (operation.requestBody) expected.push('400', '413', '422');
       expect([name, ...errors.map(([status]) => status)]).toEqual(expect.arrayContaining(expected));
       for (const [, { content }] of errors)
         expect(content?.['application/problem+json']?.schema).toEqual({
@@ -62,6 +63,7 @@ describe('the OpenAPI document', () => {
   it('describes every response, and the webhook', () => {
     expect(JSON.stringify(document)).not.toMatch(/Default Response|"items":false|\{\*\}/);
     expect(document).toHaveProperty('webhooks.message.post.requestBody');
+    expect(document).toHaveProperty('webhooks.test.post.requestBody');
   });
 
   it("allows unknown fields in responses, but not in requests or in this release's own output", () => {
@@ -95,6 +97,9 @@ describe('the OpenAPI document', () => {
       false,
     ]);
     expect(document).toHaveProperty('components.schemas.NewOrder.additionalProperties', false);
+    expect(document).toHaveProperty(
+      'components.schemas.Report.properties.request.properties.parameters.propertyNames.anyOf',
+    );
   });
 
   it('has a schema-valid example for every JSON request and success response', () => {

@@ -9,6 +9,7 @@ export type JsonSchema = {
   prefixItems?: JsonSchema[];
   properties?: Record<string, JsonSchema>;
   additionalProperties?: JsonSchema | boolean;
+  propertyNames?: JsonSchema;
   required?: string[];
   [keyword: string]: unknown;
 };
@@ -22,6 +23,7 @@ const childrenOf = (schema: JsonSchema): JsonSchema[] =>
     ...[schema.oneOf, schema.anyOf, schema.prefixItems].flatMap((list) => list ?? []),
     schema.items,
     schema.additionalProperties,
+    schema.propertyNames,
   ].filter((child) => typeof child === 'object');
 
 const resolved = (schema: JsonSchema, components: Record<string, JsonSchema>): JsonSchema =>

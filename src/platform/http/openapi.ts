@@ -96,7 +96,9 @@ type Described = {
 const problemsOf = ({ method, isPublic, schema }: Described): ProblemType[] => [
   ...(['rate-limited', 'unsupported-media-type', 'headers-too-large', 'internal', 'unavailable'] as const),
   ...(isPublic ? [] : (['unauthenticated', 'forbidden'] as const)),
-  ...(method === 'POST' ? (['malformed-body', 'body-too-large', 'validation-failed'] as const) : []),
+  ...(['GET', 'HEAD'].includes(method)
+    ? []
+    : (['malformed-body', 'body-too-large', 'validation-failed'] as const)),
   ...(schema.params ? (['not-found', 'validation-failed'] as const) : []),
   ...(schema.querystring ? (['validation-failed'] as const) : []),
   ...(schema.creates ? (['request-in-progress', 'idempotency-key-reused'] as const) : []),
@@ -231,6 +233,25 @@ const messageWebhook = {
   },
 };
 
+const testMessageSchema = {
+  type: 'object',
+  required: ['type', 'id', 'at'],
+  properties: {
+    type: { type: 'string', enum: ['test'] },
+    id: { type: 'string' },
+    at: { type: 'string', format: 'date-time' },
+  },
+};
+
+const testWebhook = {
+  ...messageWebhook,
+  operationId: 'receiveTestMessage',
+  summary: 'Receive the message of POST /v1/receivers/test',
+  description: 'Signed like every message, and sent once.',
+  requestBody: { required: true, content: { 'application/json': { schema: testMessageSchema } } },
+  responses: { '2XX': messageWebhook.responses['2XX'] },
+};
+
 /** The document as clients get it: responses are described and open to additions, and every parameter has a usable name. */
 const asContract = (document: Document): object => {
   const bodies: JsonSchema[] = [];
@@ -252,7 +273,7 @@ const asContract = (document: Document): object => {
   return {
     ...document,
     paths: Object.fromEntries(paths),
-    ...(schemas.Message && { webhooks: { message: { post: messageWebhook } } }),
+    ...(schemas.Message && { webhooks: { message: { post: messageWebhook }, test: { post: testWebhook } } }),
   };
 };
 
