@@ -27,6 +27,7 @@ x-desk: &desk
   DATABASE_URL: postgres://lastro_desk:${DESK_PASSWORD:?set DESK_PASSWORD in .env}@postgres:5432/lastro
   LASTRO_CONFIG: /etc/lastro
 
+# Without LASTRO_CONFIG, so that a mistake in the folder stops no backup or restore. A setting can still name its files.
 x-owner: &owner
   <<: *settings
   DATABASE_URL: postgres://lastro:${OWNER_PASSWORD:?set OWNER_PASSWORD in .env}@postgres:5432/lastro
@@ -97,7 +98,7 @@ services:
     <<: *service
     command: [backup]
     environment: *owner
-    volumes: [*home, *backups]
+    volumes: [*home, *config, *backups]
     # It has no port. The alert OrdersNotCopied watches it.
     healthcheck: { disable: true }
 
@@ -123,4 +124,4 @@ services:
     <<: *command
     command: [schema, status]
     environment: *owner
-    volumes: [*home, *database, *backups]
+    volumes: [*home, *config, *database, *backups]

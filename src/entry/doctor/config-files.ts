@@ -15,8 +15,11 @@ import { readIdentity } from '../../platform/identity/identity-file.ts';
 import { requireSetting } from '../../platform/real-systems.ts';
 import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
 import { type FolderSetting, readLayout } from '../installation/config-layout.ts';
+import { checkPartnerSources } from './connection-checks.ts';
+import { checkCredentials } from './credentials.ts';
 import { checkDocumentCertificate } from './document-certificate.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
+import { portalTokenFault } from './identity-checks.ts';
 import { checkTrustStore } from './signature-checks.ts';
 
 type FileCheck = (path: string, config: Config, env: NodeJS.ProcessEnv) => Promise<Finding>;
@@ -64,8 +67,9 @@ const checkLogo: FileCheck = async (path) =>
     : fail('neither PNG nor JPEG', 'Convert the image; renaming it is not enough.');
 
 const fileChecks: Record<FolderSetting, FileCheck> = {
-  LASTRO_CONNECTIONS: loads((_, config) => connectionsOf(config)),
-  OIDC_IDENTITY_FILE: loads((_, config) => readIdentity(config, requireSetting(config, 'OIDC_ISSUER'))),
+  LASTRO_CONNECTIONS: async (_, config) => checkCredentials(connectionsOf(config)),
+  OIDC_IDENTITY_FILE: async (_, config) =>
+    portalTokenFault(readIdentity(config, requireSetting(config, 'OIDC_ISSUER'))) ?? ok('valid'),
   LASTRO_PARTNERS: async (path) => definitions(Object.keys(await loadAdapters(path)), []),
   LASTRO_PIPELINES: async (path) => {
     const { listed, broken } = await loadPipelines(path);
@@ -105,5 +109,11 @@ export const configFileChecks = async (config: Config, env: NodeJS.ProcessEnv): 
             `Unset ${setting}, or remove the file.`,
           ),
   ]);
-  return { folder: () => ok(source), ...Object.fromEntries(checks) };
+  // An unreadable connections file has its own finding.
+  const sources = await checkPartnerSources(config).catch(() => undefined);
+  return {
+    folder: () => ok(source),
+    ...Object.fromEntries(checks),
+    ...(sources?.status === 'fail' && { 'partner sources': () => sources }),
+  };
 };

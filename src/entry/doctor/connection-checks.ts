@@ -27,6 +27,7 @@ import { kafkaConnection, probeKafka } from '../../platform/kafka/client.ts';
 import { openSchemaRegistry } from '../../platform/kafka/schema-registry.ts';
 import { openMailer } from '../../platform/messaging/smtp.ts';
 import { callbackProblem, signersOf, webhookPolicy } from '../../platform/messaging/webhooks.ts';
+import { usesSandbox } from '../../platform/real-systems.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
@@ -72,6 +73,24 @@ const checkPartner = async (
   }
 };
 
+/** The partners that neither a connection, stored mandates nor the default sandbox serves. */
+const unservedPartners = (config: Config): PartnerName[] => {
+  const connections = partnerConnections(config);
+  const isAllStored = config.MANDATES_SERVE === undefined && Object.keys(connections).length === 0;
+  return isAllStored || usesSandbox(config)
+    ? []
+    : partnerNames.filter((name) => !connections[name] && !config.MANDATES_SERVE?.includes(name));
+};
+
+/** Checks that every partner has a source. It opens no connection. */
+export const checkPartnerSources = async (config: Config): Promise<Finding> => {
+  const unserved = unservedPartners(config).join(', ');
+  if (unserved === '') return ok('every partner has a source');
+  return (await readUpRecord(config.LASTRO_HOME))?.sandbox
+    ? ok(`the sandbox serves ${unserved}`)
+    : fail(`no source for ${unserved}`, `Add partners.default, or list them in MANDATES_SERVE. ${docs}`);
+};
+
 /** Returns one check for all partners on the shared connection, and one for each partner with its own. */
 const partnerChecks = (config: Config, own: Connections['partners']): Checks => {
   const entries = Object.entries(partnerConnections(config)) as [PartnerName, PartnerConnection][];
@@ -88,6 +107,7 @@ const partnerChecks = (config: Config, own: Connections['partners']): Checks => 
     return found;
   };
   const checks = Object.fromEntries([...groups].map(([name, members]) => [name, () => worst(members)]));
+  if (unservedPartners(config).length > 0) return { ...checks, partners: () => checkPartnerSources(config) };
   if (entries.length === 0)
     return {
       partners: () =>
@@ -95,18 +115,7 @@ const partnerChecks = (config: Config, own: Connections['partners']): Checks => 
           ? warn('stored mandates replace all six partners, but signers cannot be notified', 'Set SMTP_URL.')
           : ok('stored mandates replace all six partners'),
     };
-  const unserved = partnerNames.filter(
-    (name) => !entries.some(([other]) => other === name) && !config.MANDATES_SERVE?.includes(name),
-  );
-  if (unserved.length === 0) return checks;
-  const partners = async (): Promise<Finding> =>
-    (await readUpRecord(config.LASTRO_HOME))?.sandbox
-      ? ok(`the sandbox serves ${unserved.join(', ')}`)
-      : fail(
-          `no source for ${unserved.join(', ')}`,
-          `Add partners.default, or list them in MANDATES_SERVE. ${docs}`,
-        );
-  return { ...checks, partners };
+  return checks;
 };
 
 /**

@@ -74,6 +74,26 @@ const checkPortalClient = async ({ portal }: Identity, callback: string): Promis
   return fail(`the issuer returns ${error}: ${answer.get('error_description') ?? 'no description'}`, advice);
 };
 
+/** The finding for settings with which people sign in at the issuer, but get a token that Lastro refuses. */
+export const portalTokenFault = ({ issuers: [main], portal }: Identity): Finding | undefined => {
+  if (!main.roles?.size) return undefined;
+  const refused = "the portal's access tokens would be refused";
+  // With a `resource`, Cognito adds an `aud`.
+  if (
+    main.preset === 'cognito' &&
+    !portal.parameters?.resource &&
+    ![main.audience].flat().includes(portal.clientId)
+  )
+    return fail(
+      refused,
+      `Add the portal's client id, ${portal.clientId}, to "audience" in the identity file. ${docs}`,
+    );
+  // For these scopes alone, Entra ID issues a token for Microsoft Graph.
+  if (main.preset === 'entra' && /^(\s*(openid|profile|email|offline_access))*\s*$/.test(portal.scope))
+    return fail(refused, `Add the API's scope, api://APP_ID/.default, to PORTAL_SCOPE. ${docs}`);
+  return undefined;
+};
+
 const checkPortalRights = async ({ issuers: [main] }: Identity): Promise<Finding> => {
   if (main.tokenScopes === 'all') return ok('from scopes; the issuer is declared to filter them by person');
   if (main.roles?.size)
@@ -107,6 +127,6 @@ export const identityChecks = (config: Config, issuer: string): Checks => {
       checkPortalClient(identity, `${publicUrl(config)}/session/callback`)
         .catch((error: unknown) => fail(reasonOf(error), `Nobody can sign in at the portal. ${docs}`))
         .then(portalOf),
-    'portal rights': () => checkPortalRights(identity),
+    'portal rights': () => portalTokenFault(identity) ?? checkPortalRights(identity),
   };
 };

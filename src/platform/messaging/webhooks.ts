@@ -70,7 +70,9 @@ export const callbackProblem = (address: string, policy: WebhookPolicy): string 
  * The signers of a receiver's own secrets.
  * @throws ConnectionError if one is missing or malformed
  */
-export const signersOf = ({ signingSecrets }: WebhookReceiver): Webhook[] | undefined =>
+export const signersOf = ({
+  signingSecrets,
+}: Pick<WebhookReceiver, 'signingSecrets'>): Webhook[] | undefined =>
   signingSecrets?.map(secretValue).map((secret) => {
     if (/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/.test(secret)) return new Webhook(secret);
     throw new ConnectionError('credentials', 'signingSecrets: expected whsec_ with 24 to 64 bytes in base64');
