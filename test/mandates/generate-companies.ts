@@ -7,6 +7,7 @@ import {
   type Alternative,
   type Approval,
   type Company,
+  type Count,
   type Grant,
   isCompany,
   type Rule,
@@ -106,7 +107,9 @@ const alternativeOf = (dice: Dice, roster: Grant[]): Alternative => {
     return { roles: { controladora: 1, ...maybe(0.3, { diretor: 1 }) } };
   if (has('substabelecido') && dice.odds(0.75)) return { roles: { substabelecido: 1 } };
   if (often('capital', 0.9))
-    return { roles: { socio: { weight: pick('majority', 'majority', 'majority', 'majority', 'all', 40) } } };
+    return {
+      roles: { socio: { weight: pick<Count>('majority', 'majority', 'majority', 'majority', 'all', 40) } },
+    };
   if (often('spelling', 0.8))
     return { roles: { diretor: pick('all', 'majority'), ...maybe(0.15, { diretora: 1 }) } };
   if (often('delegation', 0.6) || often('limits', 0.4)) return { roles: { procurador: 1 } };
