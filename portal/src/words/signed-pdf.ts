@@ -68,8 +68,7 @@ export const standingWords = (
 
 const knownCaveats = Object.entries({
   'Revocation was not checked': 'faltam listas de revogação, e um certificado pode ter sido revogado.',
-  'A later signature is visible':
-    'o que uma assinatura visível mostra, e a imagem sob ela, não foram examinados.',
+  'A later signature is visible': 'o que uma assinatura visível mostra não foi examinado.',
   'A document timestamp was ignored': 'um carimbo do tempo do documento não pôde ser aceito.',
 });
 

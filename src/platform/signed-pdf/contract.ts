@@ -61,7 +61,8 @@ export type CheckedSignature = Outcome &
 
 /**
  * Whether a file is a given contract plus signatures and validation data only. `differs` includes a contract that the
- * signing tool saved anew. `unknown`: the file cannot be read, or an appearance may hide part of the contract.
+ * signing tool saved anew. `unknown`: the file cannot be read, an appearance may hide part of the contract, or a
+ * signature that is not valid shows something on a page.
  */
 export type OriginalMatch = 'matches' | 'differs' | 'unknown';
 

@@ -105,10 +105,14 @@ const overall = (signatures: readonly CheckedSignature[], broken: Outcome | unde
     : outcome('valid', "Every signature is valid, but none is a person's: they count for nobody.");
 };
 
-const matchOf = (updates: readonly Update[]): OriginalMatch => {
+/** @param unproven the fields whose signatures are not valid: nobody answers for what their appearances show */
+const matchOf = (updates: readonly Update[], unproven: ReadonlySet<string>): OriginalMatch => {
   const codes = updates.flatMap(({ refusal }) => refusal?.code ?? []);
   if (codes.includes('changed_after')) return 'differs';
-  return codes.length > 0 ? 'unknown' : 'matches';
+  const isMarked = updates.some(({ fields }) =>
+    fields.some(({ name, isVisible }) => isVisible && unproven.has(name)),
+  );
+  return codes.length > 0 || isMarked ? 'unknown' : 'matches';
 };
 
 const examineReadable = async (
@@ -137,7 +141,10 @@ const examineReadable = async (
     const before =
       originalEnd < firstEnd ? await updatesAfter(file.subarray(0, firstEnd), originalEnd, fields) : [];
     const after = originalEnd > firstEnd ? await updatesAfter(file, originalEnd, fields) : updates;
-    check.original = matchOf([...before, ...after]);
+    const unproven = fields
+      .filter(({ isTimestamp }) => !isTimestamp)
+      .filter((_, index) => signatures[index]?.status !== 'valid');
+    check.original = matchOf([...before, ...after], new Set(unproven.map(({ name }) => name)));
   }
   return { check, wantedCrls: [...validation.wantedCrls] };
 };

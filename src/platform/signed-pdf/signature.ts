@@ -102,9 +102,7 @@ const checkUpdates = (field: SignatureField, updates: readonly Update[]): string
       'The signer locked the document or a field, and a later signature breaks the lock.',
     );
   return fields.some(({ isVisible }) => isVisible)
-    ? [
-        'A later signature is visible. It covers no text, but what it shows and any image beneath it were not examined.',
-      ]
+    ? ['A later signature is visible. It lies in free space, but what it shows was not examined.']
     : [];
 };
 

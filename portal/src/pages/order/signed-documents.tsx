@@ -151,6 +151,8 @@ const Confirmation = ({ order, item }: { order: Order; item: SignedDocument }) =
     <Notice tone="warn" title="Falta conferir se este é o contrato da ordem">
       <p>
         Não foi possível comparar o arquivo com o contrato.{' '}
+        {item.standings.includes('not_valid') &&
+          'Uma assinatura que não é válida pode ter acrescentado algo à página. '}
         {mayConfirm ? 'Abra-o e confira.' : 'Quem revisa ordens, e não criou esta, precisa conferi-lo.'}
       </p>
       {mayConfirm && (
@@ -175,8 +177,9 @@ const Confirmation = ({ order, item }: { order: Order; item: SignedDocument }) =
           }
         >
           <p>
-            Confira no arquivo as partes, o ato e o valor. As assinaturas válidas passam a contar, e a
-            confirmação fica registrada em seu nome. Não é possível desfazer.
+            Confira no arquivo as partes, o ato, o valor e o que os carimbos das assinaturas mostram. As
+            assinaturas válidas passam a contar, e a confirmação fica registrada em seu nome. Não é possível
+            desfazer.
           </p>
           {confirm.problem && <ProblemNotice problem={confirm.problem} />}
         </Dialog>

@@ -1,19 +1,22 @@
-import { type PDFPage, PdfDict, type PdfObject, PdfStream } from '@libpdf/core';
+import { type PDFPage, PdfDict, type PdfObject } from '@libpdf/core';
 import { pdfLimits } from '../contract.ts';
 import { Refusal } from '../refusal.ts';
+import { areaOf, type Box, overlap } from './box.ts';
+import { type Mark, marksOf } from './drawing.ts';
+import { isBlankAt } from './images.ts';
 import { nameOf, numberOf, type Revision } from './revision.ts';
 
-type Box = { readonly left: number; readonly bottom: number; readonly right: number; readonly top: number };
+type Character = ReturnType<PDFPage['extractText']>['lines'][number]['spans'][number]['chars'][number];
 
 /** A signature stamp takes 2 to 6% of an A4 page. */
 const maxShareOfPage = 0.15;
 /** For all signatures of a page together. */
 const maxShareOfAll = 0.5;
 const flags = { noZoom: 8, noRotate: 16 };
-
-const areaOf = ({ left, bottom, right, top }: Box): number => (right - left) * (top - bottom);
-const overlap = (one: Box, other: Box): boolean =>
-  one.left < other.right && other.left < one.right && one.bottom < other.top && other.bottom < one.top;
+/** In points. A larger outline is a frame or a decoration, not a letter. */
+const maxLetterSize = 72;
+/** Strokes and dots of at most `size` points form letters or a bar code if there are more than this, in more rows. */
+const specks = { size: 12, count: 12, rows: 4 };
 
 const boxOf = ({ list }: Revision, owner: PdfObject | undefined, key: string): Box => {
   const numbers = list(owner, key).map((item) => numberOf(item) ?? Number.NaN);
@@ -33,34 +36,70 @@ const ownerOf = ({ get }: Revision, page: PdfDict, key: string): PdfObject | und
   return undefined;
 };
 
-/** The boxes of a page's characters, without the space above and below them, and without lines to sign on. */
-const glyphsOf = (page: PDFPage): Box[] =>
-  page.extractText().lines.flatMap(({ spans }) => {
-    const characters = spans.flatMap(({ chars }) => chars);
-    const isRule = (index: number): boolean =>
-      [-2, -1, 0].some((shift) =>
-        [0, 1, 2].every((step) => /^[_.-]$/.test(characters[index + shift + step]?.char ?? '')),
-      );
-    return characters
-      .filter(({ char }, index) => !/^[\s_]$/.test(char) && !isRule(index))
-      .map(({ bbox: { x, y, width, height } }) => ({
-        left: x,
-        right: x + width,
-        bottom: y + height * 0.2,
-        top: y + height * 0.8,
-      }));
-  });
+/** A character's box, without the space above and below it. */
+const glyphOf = ({ bbox: { x, y, width, height } }: Character): Box => ({
+  left: x,
+  right: x + width,
+  bottom: y + height * 0.2,
+  top: y + height * 0.8,
+});
 
-/** Whether a page draws more than a few rules, such as a scan or text that was converted to outlines. */
-const hasArtwork = (revision: Revision, page: PdfDict): boolean => {
-  const contents = revision.get(page, 'Contents');
-  const streams = contents instanceof PdfStream ? [contents] : revision.list(page, 'Contents');
-  const code = streams
-    .map((stream) =>
-      stream instanceof PdfStream ? Buffer.from(stream.getDecodedData()).toString('latin1') : '',
-    )
-    .join('\n');
-  return code.length > 2_048 || /\b(Do|BI|Tj|TJ|scn)\b/.test(code);
+/** The characters without spaces and lines to sign on. */
+const printedOf = (characters: readonly Character[]): Character[] => {
+  const isRule = (index: number): boolean =>
+    [-2, -1, 0].some((shift) =>
+      [0, 1, 2].every((step) => /^[_.-]$/.test(characters[index + shift + step]?.char ?? '')),
+    );
+  return characters.filter(({ char }, index) => !/^[\s_]$/.test(char) && !isRule(index));
+};
+
+const sizeOf = ({ left, bottom, right, top }: Box): number => Math.max(right - left, top - bottom);
+
+/**
+ * What an area of a page may show besides the characters that were located, or undefined if it is known to be free.
+ * The library omits text whose font, encoding or widths it lacks, so a run with too few located characters is unknown.
+ */
+const contentAt = (
+  revision: Revision,
+  marks: readonly Mark[],
+  located: readonly Box[],
+  area: Box,
+): string | undefined => {
+  const beneath = marks.filter(({ box }) => overlap(box, area));
+  const small = beneath.filter(({ kind, box }) => kind === 'rule' && sizeOf(box) <= specks.size);
+  const rows = new Set(small.map(({ box }) => Math.round(box.bottom)));
+  if (small.length > specks.count && rows.size > specks.rows) return 'a drawing';
+  for (const mark of beneath) {
+    if (mark.kind === 'unknown') return 'an image or a pattern';
+    if (mark.kind === 'outline' && sizeOf(mark.box) <= maxLetterSize) return 'a drawing';
+    if (mark.kind === 'text' && !mark.hasFont) return 'text in an undefined font';
+    if (mark.kind === 'text' && located.filter((glyph) => overlap(glyph, mark.box)).length < mark.characters)
+      return 'text in an unreadable font';
+    if (mark.kind === 'image' && !isBlankAt(revision, mark.image, mark.matrix, area))
+      return 'part of an image';
+  }
+  return undefined;
+};
+
+const checkContent = (revision: Revision, page: PDFPage, areas: readonly Box[]): void => {
+  const lines = page.extractText().lines.map(({ spans }) => spans.flatMap(({ chars }) => chars));
+  const glyphs = lines.flatMap(printedOf).map(glyphOf);
+  if (glyphs.some((glyph) => areas.some((area) => overlap(area, glyph))))
+    throw covered('covers text on', page);
+  // The spaces that the library inserts between words have fractional indexes.
+  const located = lines
+    .flat()
+    .filter(({ sequenceIndex, bbox }) => Number.isInteger(sequenceIndex) && bbox.width > 0)
+    .map(glyphOf);
+  const marks = marksOf(
+    revision,
+    page.dict,
+    revision.get(ownerOf(revision, page.dict, 'Resources'), 'Resources'),
+  );
+  for (const area of areas) {
+    const content = contentAt(revision, marks, located, area);
+    if (content) throw covered(`may hide ${content} on`, page);
+  }
 };
 
 const covered = (what: string, page: PDFPage): Refusal =>
@@ -102,10 +141,7 @@ export const checkAppearance = (
   const floating = flags.noZoom | (isRotated ? flags.noRotate : 0);
   if (widgets.some((widget) => (numberOf(later.get(widget, 'F')) ?? 0) & floating))
     throw covered('has no fixed place on', page);
-  const glyphs = glyphsOf(page);
-  if (glyphs.some(hides)) throw covered('covers text on', page);
-  if (glyphs.length === 0 && hasArtwork(earlier, page.dict))
-    throw covered('may hide something: no text can be located on', page);
+  checkContent(earlier, page, boxes);
   const isContent = (annotation: PdfDict): boolean =>
     !['Link', 'Popup'].includes(nameOf(get(annotation, 'Subtype')) ?? '') && !isSignature(annotation);
   if (annotations.some((one) => isContent(one) && hides(boxOf(earlier, one, 'Rect'))))
