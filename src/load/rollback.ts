@@ -1,7 +1,14 @@
 import { z } from 'zod';
-import { commit, findTable, openSession, requireTransactions, TableConflictError } from '../lake/lake.ts';
+import {
+  commit,
+  findTable,
+  openSession,
+  requireTransactions,
+  type Table,
+  TableConflictError,
+} from '../lake/lake.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
-import { findRun, runLease, runLeaseTtlMs } from '../platform/jobs/runs.ts';
+import { findRun, type Run, runLease, runLeaseTtlMs } from '../platform/jobs/runs.ts';
 import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts';
 import { undoing } from './changes/undo.ts';
 import { loadedFiles, loadKind, recordRollback } from './journal.ts';
@@ -17,6 +24,30 @@ export type RolledBack = {
 };
 
 const recipeChange = z.object({ before: z.string(), after: z.string() });
+
+/**
+ * The recipe without what a load taught it, unless a later load or change has built on that. Earlier loads that were
+ * rolled back while this one remained are forgotten too.
+ */
+const recipeBefore = async (
+  { pool }: LoadDeps,
+  { metadata }: Table,
+  run: Run,
+): Promise<string | undefined> => {
+  let text = metadata.properties[recipeProperty];
+  const forget = ({ details }: Run): void => {
+    const change = recipeChange.safeParse(details['recipe']).data;
+    if (change && change.after === text) text = change.before;
+  };
+  forget(run);
+  const runIds = new Set(metadata.snapshots.flatMap(({ summary }) => summary['lastro.run'] ?? []));
+  for (const runId of [...runIds].reverse().filter((one) => one !== run.runId)) {
+    const other = await findRun(pool, runId);
+    if (other?.state !== 'rolled_back') break;
+    forget(other);
+  }
+  return text;
+};
 
 const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<RolledBack> => {
   // Read under the lease: another rollback may have come first.
@@ -39,14 +70,13 @@ const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<Rolled
   );
   if (!changes || (changes.length > 0 && !loaded.some((file) => file.runId === runId))) throw conflict;
 
-  // Restore the previous recipe too, unless a later load or change has built on this load's version.
-  const recipe = recipeChange.safeParse(run.details['recipe']).data;
-  if (recipe && later === runId && table.metadata.properties[recipeProperty] === recipe.after)
+  const recipe = later === runId ? await recipeBefore(deps, table, run) : undefined;
+  if (recipe !== undefined && recipe !== table.metadata.properties[recipeProperty])
     changes.push({
       id: `${runId}-recipe`,
       table,
       append: [],
-      properties: { [recipeProperty]: recipe.before },
+      properties: { [recipeProperty]: recipe },
     });
   const { rows = 0, quarantined = 0 } = run.counts as { rows?: number; quarantined?: number };
   const deleteWhere = [{ column: 'run_id', op: '=', value: runId } as const];

@@ -157,6 +157,13 @@ export const alterTable = (deps: LoadDeps, request: AlterRequest): Promise<Alter
       ...renamed.keys(),
       ...renamed.values(),
     ]);
+    const unknown = Object.keys(request.recipe?.columns ?? {}).find(
+      (name) => !before.some((one) => one.name === name),
+    );
+    if (unknown)
+      throw new ExpectedError(
+        `--recipe: ${request.table} has no column "${unknown}"; correct the name, or add the column with lastro load --recipe`,
+      );
     const stored = await recipeOf(deps.lake, basis);
     const recipe = restated(request.recipe ? replacedRecipe(stored, request.recipe) : stored, request);
     const columns = before.map(({ name, type }) => ({ name, type: recipe.columns[name]?.type ?? type }));
@@ -164,7 +171,8 @@ export const alterTable = (deps: LoadDeps, request: AlterRequest): Promise<Alter
     const files = plan.retyped.length > 0 ? await rewrite(deps, request, basis, plan, recipe) : undefined;
     const entries = Object.entries(recipe.columns).flatMap(([name, column]) => {
       const to = renamed.get(name);
-      if (to) return [[to, { ...column, titles: column.from ? undefined : (column.titles ?? [name]) }]];
+      const hasTitle = !column.from || column.from === 'name';
+      if (to) return [[to, { ...column, titles: hasTitle ? (column.titles ?? [name]) : undefined }]];
       return dropped.has(name) ? [] : [[name, column]];
     });
     const table = withSchemaChanges(plan.table, changes);

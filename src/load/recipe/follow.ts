@@ -38,12 +38,15 @@ export const namerOf = (
     if (titles.length === known.length && titles.every((title, at) => title === `column_${at + 1}`))
       return known.map(([name]) => name);
     const own = columnNames(titles);
-    const names = titles.map((title, at) => {
+    const names = titles.map((title) => {
       const candidates = similar.get(titleKey(title));
       const isAlone = candidates?.length === 1 && !titles.includes(candidates[0]?.[0] ?? '');
-      return exact.get(title) ?? (isAlone ? candidates[0]?.[1] : undefined) ?? own[at] ?? '';
+      return exact.get(title) ?? (isAlone ? candidates[0]?.[1] : undefined);
     });
-    return distinctNames(names);
+    // A known title keeps its column, even after a new title that is spelled like the column's name.
+    const order = [...titles.keys()].sort((a, b) => Number(!names[a]) - Number(!names[b]));
+    const distinct = distinctNames(order.map((at) => names[at] ?? own[at] ?? ''));
+    return titles.map((_, at) => distinct[order.indexOf(at)] ?? '');
   };
 };
 
@@ -80,6 +83,7 @@ export const knownColumns = (recipe: Recipe, keepsTypes: boolean): ((name: strin
 /** The reader's options for a file of a table with this recipe. Those that were stated take precedence. */
 export const followRecipe = (recipe: Recipe, stated: InspectOptions, keepsTypes: boolean): InspectOptions => {
   const titles = fileColumns(recipe).flatMap(([name, column]) => column.titles ?? [name]);
+  const columns = fileColumns(recipe).map(([name, column]) => column.titles?.[0] ?? name);
   return {
     ...stated,
     centuryStart: stated.centuryStart ?? recipe.centuryStart,
@@ -88,6 +92,6 @@ export const followRecipe = (recipe: Recipe, stated: InspectOptions, keepsTypes:
     layout: recipe.layout,
     aliases: namerOf(recipe, stated),
     known: { column: knownColumns(recipe, keepsTypes), separator: recipe.separator, keepsTypes },
-    knownHeader: titles.length > 0 ? { titles, isAbsent: recipe.header === false } : undefined,
+    knownHeader: titles.length > 0 ? { titles, columns, isAbsent: recipe.header === false } : undefined,
   };
 };

@@ -21,6 +21,12 @@ export type OriginColumn = {
 const placeholder = /\{([^{}:]+)(?::([^{}]+))?\}/g;
 const literal = (text: string): string => text.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll('*', '.*');
 
+/** The column for a part of the file's name. A renamed one has the part's name as its title. */
+const partColumn = ({ columns }: Recipe, title: string): string =>
+  Object.entries(columns).find(
+    ([, { from, titles }]) => from === 'name' && titles?.includes(columnName(title)),
+  )?.[0] ?? columnName(title);
+
 /** The recipe with the columns that the request adds. @throws ExpectedError */
 export const withOrigin = (recipe: Recipe, { origin, constants = {}, fromName }: LoadRequest): Recipe => {
   const fileName = fromName ?? recipe.fileName;
@@ -37,7 +43,7 @@ export const withOrigin = (recipe: Recipe, { origin, constants = {}, fromName }:
       `source_${from}`,
       from,
     ]),
-    ...parts.map(([, name = '']): [string, 'name'] => [columnName(name), 'name']),
+    ...parts.map(([, name = '']): [string, 'name'] => [partColumn(recipe, name), 'name']),
     ...Object.keys(constants).map((name): [string, 'constant'] => [columnName(name), 'constant']),
   ];
   if (added.some(([name]) => name === ''))
@@ -46,7 +52,7 @@ export const withOrigin = (recipe: Recipe, { origin, constants = {}, fromName }:
   return { ...recipe, fileName, columns: { ...recipe.columns, ...Object.fromEntries(columns) } };
 };
 
-const partsOfName = (pattern: string, file: string): Map<string, OriginColumn> => {
+const partsOfName = (recipe: Recipe, pattern: string, file: string): Map<string, OriginColumn> => {
   const parts = [...pattern.matchAll(placeholder)];
   const between = pattern.split(/\{[^{}]+\}/).map(literal);
   const groups = parts.map(([, , format]) =>
@@ -63,7 +69,7 @@ const partsOfName = (pattern: string, file: string): Map<string, OriginColumn> =
         throw new ExpectedError(
           `${file}: the name does not match ${pattern}; rename the file, or pass another --from-name`,
         );
-      const name = columnName(title);
+      const name = partColumn(recipe, title);
       return [
         name,
         { name, type: format ? 'date' : 'string', sql: `${format ? 'DATE ' : ''}${quoteText(value)}`, value },
@@ -79,7 +85,7 @@ export const originOf = (
   file: string,
   runId: string | null,
 ): OriginColumn[] => {
-  const ofName = recipe.fileName === undefined ? undefined : partsOfName(recipe.fileName, file);
+  const ofName = recipe.fileName === undefined ? undefined : partsOfName(recipe, recipe.fileName, file);
   return Object.entries(recipe.columns).flatMap(([name, column]): OriginColumn[] => {
     const { from } = column;
     if (from === undefined) return [];

@@ -1,7 +1,16 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { totalText } from '../../platform/files/assumptions-text.ts';
+import type { TotalCheck } from '../../platform/files/tables/totals.ts';
 import type { LoadRequest } from '../request.ts';
 import type { FileSummary } from '../summary.ts';
+
+const adviceFor = ({ isData, rowBelow }: TotalCheck): string => {
+  if (rowBelow) return 'Remove the lines below the total, or pass --ignore-totals if they are data';
+  const advice = isData
+    ? 'Pass --skip-totals if it is a total'
+    : 'Get the file again if rows are missing, pass --ignore-totals if the rows are right';
+  return `${advice}, or pass --keep-totals if the line is data`;
+};
 
 /**
  * Fails the load if a file's total suggests that rows are missing or would count twice. Quarantined rows explain a
@@ -13,13 +22,7 @@ export const checkTotals = ({ ignoreTotals }: LoadRequest, files: readonly FileS
     const check = assumptions?.totals?.find(
       ({ isUnexplained, isData }) => isUnexplained && (isData || (!ignoreTotals && quarantined === 0)),
     );
-    if (!check) continue;
-    const advice = check.isData
-      ? 'Remove the line if it is a total'
-      : 'Get the file again if rows are missing, pass --ignore-totals if the rows are right';
-    throw new ExpectedError(
-      `${name}: ${totalText(check)}, so nothing was loaded. ${advice}, or pass --keep-totals if the line is data`,
-      1,
-    );
+    if (check)
+      throw new ExpectedError(`${name}: ${totalText(check)}, so nothing was loaded. ${adviceFor(check)}`, 1);
   }
 };

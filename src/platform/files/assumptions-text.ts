@@ -39,12 +39,15 @@ export const formatText = ({
 };
 
 /** The result of comparing one number of a total with the rows. */
-export const totalText = ({ line, column, stated, sum, agrees, isData }: TotalCheck): string => {
+export const totalText = (check: TotalCheck): string => {
+  const { line, column, stated, sum, agrees, isData, isUnexplained, rowBelow } = check;
+  if (rowBelow) return `line ${rowBelow} may be data or a summary: it is below the total on line ${line}`;
   if (agrees)
     return isData
       ? `line ${line} may be data or a total: its ${stated} for "${column}" is the sum of the other rows`
       : `the total of "${column}" on line ${line} agrees with the rows: ${stated}`;
   const sums = `states ${stated} for "${column}", but the rows add up to ${sum}`;
+  if (isData && isUnexplained) return `line ${line} may be data or a total: it ${sums}`;
   return isData
     ? `line ${line} was read as data: it looks like a total and ${sums}`
     : `the total on line ${line} DISAGREES: it ${sums}`;

@@ -123,6 +123,7 @@ export const allReaderOptions = (): Option[] => {
     ).argParser(integerOption(1000, 9900)),
     new Option('--hidden-rows', 'read rows that the sheet hides or filters out'),
     new Option('--keep-totals', 'read total, footer and unit rows as data'),
+    new Option('--skip-totals', 'skip a first or last row that may be a total').conflicts('keepTotals'),
     new Option('--short-rows', 'treat missing cells at the end of a row as empty'),
     new Option('--errors-as-null', 'read failed formulas, such as #DIV/0!, as null'),
     new Option('--scientific', 'accept numbers such as 2.02612E+11'),
@@ -139,7 +140,8 @@ export const addReaderOptions = (command: Command, without: readonly string[] = 
 /** The reader's options among a command's. */
 export const readerOptions = (flags: ReaderFlags): TypedOptions => {
   const { encoding, separator, quote, sheet, columns, decimal, dateOrder, centuryStart } = flags;
-  const { hiddenRows, keepTotals, shortRows, scientific, timeZone, errorsAsNull, records } = flags;
+  const { hiddenRows, keepTotals, skipTotals, shortRows, scientific, timeZone, errorsAsNull, records } =
+    flags;
   const headerLine = flags.header === false ? false : flags.headerLine;
   return {
     encoding,
@@ -154,6 +156,7 @@ export const readerOptions = (flags: ReaderFlags): TypedOptions => {
     centuryStart,
     hiddenRows,
     keepTotals,
+    skipTotals,
     shortRows,
     scientific,
     timeZone,

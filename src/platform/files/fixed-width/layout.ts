@@ -42,6 +42,8 @@ const recordType = z.strictObject({
     .default({}),
   /** The fields of a `header` go to all rows below it; those of a `continuation`, to the row above it. */
   role: z.enum(['header', 'row', 'continuation', 'trailer', 'skip']).default('row'),
+  /** A file may lack this header, continuation or trailer of a group. Its fields are null then. */
+  optional: z.boolean().optional(),
   fields: z.record(z.string(), field).default({}),
   checks: z.array(check).default([]),
 });

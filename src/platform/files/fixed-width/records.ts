@@ -4,15 +4,8 @@ import { FileError, quoted } from '../file-error.ts';
 import { chunksOf, type Source } from '../source.ts';
 import type { Records } from '../tables/records.ts';
 import type { Cell, Row, RowProblem } from '../tables/rows.ts';
-import { boundsOf, type FixedField, type FixedLayout, fieldsOf, type RecordType } from './layout.ts';
-
-type Line = {
-  readonly line: number;
-  readonly text: string;
-  readonly name: string;
-  readonly type: RecordType;
-};
-type Fail = (line: number | undefined, problem: string) => never;
+import { boundsOf, type FixedField, type FixedLayout, fieldsOf } from './layout.ts';
+import { type Fail, type Line, openSequence } from './sequence.ts';
 
 const integerOf = (text: string): bigint | undefined => (/^[-+]?\d+$/.test(text) ? BigInt(text) : undefined);
 
@@ -116,7 +109,7 @@ const openRows = (header: readonly string[], fail: Fail) => {
 
 /**
  * Opens a fixed-width file as a table with one column for each field of its layout.
- * @throws FileError while the batches are read, if a line is of no known type, or a trailer is missing or disagrees
+ * @throws FileError while the batches are read, if a line is of no known type, a record is missing, or a trailer disagrees
  */
 export const openFixedWidth = (
   source: Source,
@@ -134,8 +127,10 @@ export const openFixedWidth = (
     when: Object.entries(type.when),
   }));
   const [checks, rows] = [openChecks(layout, fail), openRows(header, fail)];
+  const sequence = openSequence(layout, fail);
   let line = 0;
   let last: string | undefined;
+  let isPadded = false;
 
   const requireWidth = (text: string, at: number): void => {
     if (text.length > layout.width && text.trimEnd().length > layout.width)
@@ -164,8 +159,17 @@ export const openFixedWidth = (
       decimals !== undefined && text.length > boundsOf(at)[0] && text.length < boundsOf(at)[1];
     if (text.length < layout.width && Object.values(found.type.fields).some(isCut))
       fail(line, `the line ends within a number, after ${text.length} of ${layout.width} characters`);
+    isPadded ||= text.length === layout.width && text.endsWith(' ');
+    const isLost = ({ at, decimals, date }: FixedField): boolean =>
+      (decimals ?? date) !== undefined && text.length <= boundsOf(at)[0];
+    if (isPadded && Object.values(found.type.fields).some(isLost))
+      fail(
+        line,
+        `the line ends after ${text.length} of ${layout.width} characters, unlike those above; get the file again`,
+      );
     last = found.name;
     checks.add(record);
+    sequence.add(record);
     return rows.add(record);
   };
 
@@ -182,6 +186,7 @@ export const openFixedWidth = (
     const trailer = types.findLast(({ type }) => type.role === 'trailer')?.name;
     if (trailer !== undefined && last !== trailer)
       fail(undefined, `the file does not end with the record ${trailer}, so it may be cut off; get it again`);
+    sequence.end();
   }
 
   const batches = read();

@@ -99,12 +99,16 @@ const findRecords = async (
 };
 
 /** The elements of the array at `path` as rows; without a path, the document itself as one row. */
-const openDocument = (source: Source, path: string | undefined, encoding: string | undefined): Records => {
+const openDocument = (
+  source: Source,
+  path: string | undefined,
+  { encoding, knownHeader }: RecordOptions,
+): Records => {
   const decoder = openDecoder(source.name, encoding);
   const { header, rowOf } = openJsonRows(source.name);
   async function* read(): AsyncGenerator<Row[]> {
     const rows: Row[] = [];
-    let isFound = false;
+    let [isFound, count] = [false, 0];
     const wants: Listener['wants'] = (keys) => {
       const isWanted = keys.join('.') === (path ?? '');
       isFound ||= isWanted;
@@ -117,6 +121,9 @@ const openDocument = (source: Source, path: string | undefined, encoding: string
     if (path === undefined) scan('[', false);
     for await (const [text, isLast] of textsOf(source, decoder)) {
       scan(isLast && path === undefined ? `${text}]` : text, isLast);
+      count += rows.length;
+      // An empty array has no keys, but is an ordinary file on a day without records.
+      if (isLast && path !== undefined && count === 0) header.push(...(knownHeader?.columns ?? []));
       yield rows.splice(0);
     }
     if (!isFound)
@@ -136,8 +143,8 @@ const openJson = async (source: Source, options: RecordOptions): Promise<Records
   const decoder = openDecoder(source.name, encoding);
   const bytes = await headOf(source);
   const head = (decoder.write(bytes) || decoder.end()).trim();
-  if (head.startsWith('[')) return openDocument(source, '', encoding);
-  if (records !== undefined && records !== '.') return openDocument(source, records, encoding);
+  if (head.startsWith('[')) return openDocument(source, '', options);
+  if (records !== undefined && records !== '.') return openDocument(source, records, options);
   const isLines = head === '' || /^\{.*[^[,\s][ \t]*[\r\n]\s*\{/.test(head);
   const path = isLines || records === '.' ? undefined : await findRecords(source, options);
   if (path !== undefined)
@@ -148,7 +155,7 @@ const openJson = async (source: Source, options: RecordOptions): Promise<Records
     );
   return isLines || !/[\r\n]/.test(head)
     ? openJsonLines(source, options)
-    : openDocument(source, undefined, encoding);
+    : openDocument(source, undefined, options);
 };
 
 /** An array of objects, a document that holds one, or JSON lines under another name. */

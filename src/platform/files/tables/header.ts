@@ -12,7 +12,12 @@ export type Start = {
 };
 
 /** Column titles known from earlier files. `isAbsent` means that the table's files have no header row. */
-export type KnownHeader = { readonly titles: readonly string[]; readonly isAbsent?: boolean };
+export type KnownHeader = {
+  readonly titles: readonly string[];
+  /** One title for each column. */
+  readonly columns?: readonly string[];
+  readonly isAbsent?: boolean;
+};
 
 const maxTitles = 50;
 

@@ -13,6 +13,8 @@ export type LayoutOptions = {
   readonly hiddenRows?: boolean;
   /** Read total, footer and unit rows as data. */
   readonly keepTotals?: boolean;
+  /** Skip a first or last row that may be either a total or data. */
+  readonly skipTotals?: boolean;
   /** Treat missing cells at the end of a row as empty. Default: only if the file never writes empty last cells. */
   readonly shortRows?: boolean;
 };
@@ -59,6 +61,10 @@ const givenStart = (name: string, rows: readonly Row[], headerLine: number | fal
     );
   return { titles, hasHeader: true };
 };
+
+/** Whether at most a third of the rows, or one of two, lack their first cell. */
+export const hasKeysIn = (rows: readonly Row[], offset: number): boolean =>
+  3 * rows.filter(({ cells }) => isEmpty(cells[offset])).length <= Math.max(3, rows.length);
 
 /** Works out the table's shape from the first non-empty rows. @throws FileError */
 export const findLayout = (
@@ -113,7 +119,7 @@ export const findLayout = (
   return {
     titles: found,
     header: columns ?? found,
-    hasKeys: 3 * body.filter(({ cells }) => isEmpty(cells[offset])).length <= body.length,
+    hasKeys: hasKeysIn(body, offset),
     headerLine: head?.line ?? null,
     firstLine: head ? head.line + 1 : (line ?? 1),
     offset,

@@ -2,7 +2,7 @@ import { extentOf } from './header.ts';
 import type { Layout, LayoutOptions, Skipped, SkipReason } from './layout.ts';
 import { cellText, isEmpty, isPlainLines, type PlainLines, type Row, type RowProblem } from './rows.ts';
 import { type LineSums, readingsOf } from './sums.ts';
-import { labelOf, openTotals, type TotalCheck } from './totals.ts';
+import { isSummary, labelOf, openTotals, type TotalCheck } from './totals.ts';
 
 const footerLabel =
   /^((fonte|source|notas?|notes?|obs)\s*[.:]|(gerad|emitid|impress|exportad)o (em|por)|(generated|exported) (on|at|by)|\(?\d+ (rows?|linhas?|registros?)|```|\p{Cc}$)/iu;
@@ -89,7 +89,7 @@ type Held = { readonly row: Row; readonly reason: SkipReason; readonly checks: r
 /** Picks the data rows out of a file's records. Plain lines count towards totals only in the columns of `lineSums`. */
 export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?: LineSums) => {
   const width = layout.header.length;
-  const totals = options.keepTotals || width < 2 ? undefined : openTotals(layout);
+  const totals = options.keepTotals || width < 2 ? undefined : openTotals(layout, options.skipTotals);
   const skipped: Skipped[] = [];
   const held: Held[] = [];
   let [previousLine, isFirst, followsTotal] = [layout.firstLine - 1, true, false];
@@ -111,7 +111,10 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
   const sort = (record: Row, kept: (Row | PlainLines)[]): void => {
     const row = fitted(layout, record);
     const { kind, checks = [] } = totals?.judge(row) ?? {};
-    const closes = kind === 'closing' || (totals && isFooter(record, previousLine, followsTotal));
+    const closes =
+      kind === 'closing' ||
+      (followsTotal && isSummary(row)) ||
+      (totals && isFooter(record, previousLine, followsTotal));
     if (kind === 'total') {
       addSkipped(skipped, 'total', row);
       totals?.confirm(checks);
@@ -151,7 +154,7 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
     },
     /** Complete after `end`. */
     findings: (): { skipped: readonly Skipped[]; totals?: readonly TotalCheck[] } => {
-      const checks = totals?.checks() ?? [];
+      const checks = totals?.checks(previousLine) ?? [];
       return checks.length > 0 ? { skipped, totals: checks } : { skipped };
     },
   };

@@ -3,7 +3,7 @@ import type { FileFormat } from '../formats/format.ts';
 import { openRecords } from '../formats/formats.ts';
 import type { Source } from '../source.ts';
 import { type MergedRange, openLabelFiller } from '../xlsx/merged.ts';
-import { findLayout, type Layout, type LayoutOptions, type Skipped } from './layout.ts';
+import { findLayout, hasKeysIn, type Layout, type LayoutOptions, type Skipped } from './layout.ts';
 import type { FileFacts, RecordOptions, Records, Scan } from './records.ts';
 import { columnsToSum, openRowFilter } from './row-filter.ts';
 import { isEmpty, isPlainLines, type PlainLines, type Row } from './rows.ts';
@@ -82,6 +82,18 @@ async function* linesBefore(
   }
 }
 
+/** A merged label is a key in all of its rows. */
+const withMergedKeys = (
+  layout: Layout,
+  sample: readonly Row[],
+  merged: readonly MergedRange[] = [],
+): Layout => {
+  const body = sample
+    .filter(({ line }) => line >= layout.firstLine)
+    .map(openLabelFiller(merged, layout).fill);
+  return { ...layout, hasKeys: hasKeysIn(body, layout.offset) };
+};
+
 /** Finds the table among a file's titles and totals. */
 const findTable = async (name: string, records: Records, options: TableOptions): Promise<Contents> => {
   const start: Row[][] = [];
@@ -97,7 +109,8 @@ const findTable = async (name: string, records: Records, options: TableOptions):
       if (!row.cells.every(isEmpty) && (options.hiddenRows || !row.hidden)) sample.push(row);
     }
   }
-  const layout = findLayout(name, sample, records.facts().format === 'xlsx', options);
+  const found = findLayout(name, sample, records.facts().format === 'xlsx', options);
+  const layout = options.repeatMerged === 'labels' ? withMergedKeys(found, sample, records.merged) : found;
   const labels =
     options.repeatMerged === 'labels' ? openLabelFiller(records.merged ?? [], layout) : undefined;
   let filter = openRowFilter(layout, options);

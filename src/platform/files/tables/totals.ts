@@ -8,6 +8,8 @@ import type { Layout } from './layout.ts';
 import { type Cell, cellText, isEmpty, type Row } from './rows.ts';
 import { openSums, readingsOf, type SumsAt } from './sums.ts';
 
+type Sums = ReturnType<typeof openSums>;
+
 /** One number of a total row, compared with the rows above it. */
 export type TotalCheck = {
   readonly line: number;
@@ -19,18 +21,23 @@ export type TotalCheck = {
   readonly isData?: true;
   /** Rows may be missing or counted twice, so a load stops. */
   readonly isUnexplained?: true;
+  /** The line of a row that was read as data, although this total seems to end the table. */
+  readonly rowBelow?: number;
 };
 
 const totalLabel =
-  /^(totais|(valor |saldo )?total( gera?l| (d[aeo]s?|of)( [\p{L}\d/]+){1,3})?|grand total|totals|totalizador|soma(t[oó]ri[oa])?|sum)\s*(:.*|\(.*\))?$/iu;
+  /^(totais|(valor |saldo )?total( gera?l| (d[aeo]s?|of)( [\p{L}\d/]+){1,3})?|grand total|totals|totalizador|soma(t[oó]ri[oa])?|sum)[\s.]*(:.*|\(.*\)|R\$|\d+ (registros?|linhas?|itens|rows?|records?))?$/iu;
 const totalWord = '(?:sub-?)?(?:tota(?:is|ls?|lizador)|soma(?:t[oó]ri[oa])?|sum)(?![a-z])';
 const leadingWord = new RegExp(`^${totalWord}`, 'i');
 const possibleLabel = new RegExp(String.raw`^(?:[^\t,;|"\r\n]* )?${totalWord}`, 'i');
+const summaryWord =
+  '(?:m[eé]di(?:a|ana|an)|m[ií]n(?:imo|imum)?|m[aá]x(?:imo|imum)?|average|avg|mean|count|contagem|quantidade|qtde?|desvio|saldo (?:final|atual)|(?:ticket|valor|prazo) m[eé]dio)(?![a-zà-ú])';
+const summaryLabel = new RegExp(`^${summaryWord}`, 'i');
 const countOfRows = /^\d+ \p{L}+$/u;
 
 /** The start of every CSV line that may be a total, as a regular expression. The fast path leaves such lines to this file. */
 export const totalLineStart = ({ hasKeys }: Layout, separator: string): string =>
-  String.raw`(?:"?[\d/.-]{8,10}"?${separator})?[${separator}"]*(?:[^\t,;|"\r\n]* )?(?i:${totalWord})${hasKeys ? `|(?:"")?${separator}` : ''}`;
+  String.raw`(?:"?[\d/.-]{8,10}"?${separator})?[${separator}"]*(?:[^\t,;|"\r\n]* )?(?i:${totalWord})|[${separator}"]*(?i:${summaryWord})${hasKeys ? `|(?:"")?${separator}` : ''}`;
 
 /**
  * `possible`: a name such as `Sul Total`, which may also be a company's. `mixed`: `Total` beside other text or after a
@@ -63,6 +70,16 @@ export const labelOf = (cells: readonly Cell[], { hasKeys, rawWidth }: Layout): 
     : undefined;
 };
 
+/** Whether a row has only numbers beside a label such as `Média`. Unless it is below a total, that may be a category. */
+export const isSummary = ({ cells, problem }: Row): boolean => {
+  const [label, ...rest] = cells.filter((cell) => !isEmpty(cell));
+  return (
+    !problem &&
+    summaryLabel.test(cellText(label)) &&
+    rest.every((cell) => readingsOf(cell) || isMissing(cellText(cell)))
+  );
+};
+
 const placesOf = (number: string): number =>
   Math.min(12, Math.max(2, /\.(\d+)$/.exec(number)?.[1]?.length ?? 0));
 
@@ -90,6 +107,10 @@ const withUnexplained = (checks: readonly TotalCheck[], row: Row, rows: number):
     : checks.map((check) =>
         check.agrees || isLineCount(check, rows) ? check : { ...check, isUnexplained: true },
       );
+
+/** A row that has only lost its key is seldom as large as half of all the others. */
+const isLarge = ({ stated, sum }: TotalCheck): boolean =>
+  Number(sum) !== 0 && 2 * Math.abs(Number(stated)) >= Math.abs(Number(sum));
 
 const asQuestion = (check: TotalCheck): TotalCheck => ({ ...check, isData: true, isUnexplained: true });
 
@@ -127,6 +148,8 @@ const compare = (
 /** A total may cover all rows, or those since one of so many earlier totals. */
 const maxGroups = 100;
 const maxReported = 10;
+/** More rows than this below a total are another part of the table. */
+const maxSummaryRows = 3;
 
 /** `closing`: a total if no data follows it. `doubtful`: data, though its label has a word for total. */
 export type Verdict = {
@@ -134,8 +157,37 @@ export type Verdict = {
   readonly checks: readonly TotalCheck[];
 };
 
-/** Judges the rows of one table, in order. Every data row must be added to `sums`. */
-export const openTotals = (layout: Layout) => {
+const report = (doubted: TotalCheck[], checks: readonly TotalCheck[]): void => {
+  for (const check of checks)
+    if (doubted.length < maxReported || (check.isUnexplained && !doubted.some((one) => one.isUnexplained)))
+      doubted.push(check);
+};
+
+/** Compares a first row with the label of a total with the rows below it. Unless it was skipped, it is in `sums`. */
+const openingChecks = (
+  layout: Layout,
+  sums: Sums,
+  opening: Row,
+  isSkipped: boolean,
+): readonly TotalCheck[] => {
+  const [now, own] = [sums.now(), openSums(layout.header.length)];
+  if (!isSkipped) own.addRow(opening.cells);
+  const checks = compare(layout, sums.markOf, opening, [own.now()], now);
+  if (isSkipped) return withUnexplained(checks, opening, now.rows);
+  return now.rows < 3 ? [] : checks.filter(isProof).map(asQuestion);
+};
+
+/** The verdict on a row that the evidence leaves open. If it is the last and `isLikely` a total, that is a question. */
+const openVerdict = (checks: readonly TotalCheck[], isLikely: boolean): Verdict => ({
+  kind: 'doubtful',
+  checks: isLikely ? checks.map(asQuestion) : checks,
+});
+
+/**
+ * Judges the rows of one table, in order. Every data row must be added to `sums`. With `skipTotals`, a row that would
+ * be a question is a total.
+ */
+export const openTotals = (layout: Layout, skipTotals = false) => {
   const sums = openSums(layout.header.length);
   const start = sums.now();
   const groups: SumsAt[] = [];
@@ -145,68 +197,73 @@ export const openTotals = (layout: Layout) => {
   let opening: Row | undefined;
   /** The number of rows, from the first, that a total has confirmed. */
   let provedRows: number | undefined;
+  /** The last total is labelled as that of the whole table, and adds up. */
+  let isClosed = false;
+  let hasKeylessData = false;
 
-  const report = (checks: readonly TotalCheck[]): void => {
-    for (const check of checks)
-      if (doubted.length < maxReported || (check.isUnexplained && !doubted.some((one) => one.isUnexplained)))
-        doubted.push(check);
-  };
-
-  const openingChecks = (): TotalCheck[] => {
+  const judge = (row: Row): Verdict | undefined => {
+    const label = labelOf(row.cells, layout);
+    if (!label && !row.sumsAbove) return undefined;
     const now = sums.now();
-    if (!opening || now.rows < 3) return [];
-    const own = openSums(layout.header.length);
-    own.addRow(opening.cells);
-    return compare(layout, sums.markOf, opening, [own.now()], now).filter(isProof).map(asQuestion);
+    if (now.rows === 0 && label === 'total' && !row.problem) opening ??= row;
+    if (skipTotals && row === opening) return { kind: 'total', checks: [] };
+    const starts = [start, ...groups.filter(({ rows }) => rows < now.rows)];
+    const isComparable = !row.problem && (now.rows > 0 || label === 'total');
+    const checks = isComparable ? compare(layout, sums.markOf, row, starts, now) : [];
+    const addsUp = checks.some(isProof);
+    const allAddUp = addsUp && checks.every(({ agrees }) => agrees);
+    // One row above proves little: two rows may well have the same amount.
+    const isProved = now.rows > 1 && (label === 'possible' ? addsUp : allAddUp);
+    const isTotal =
+      label === 'subtotal' ||
+      (row.sumsAbove && (label !== undefined || addsUp || isEmpty(row.cells[0]))) ||
+      (label === 'total' ? addsUp : isProved);
+    const coversAll = isTotal && addsUp && compare(layout, sums.markOf, row, [start], now).some(isProof);
+    if (coversAll) provedRows = now.rows;
+    if (isTotal) isClosed = coversAll && label === 'total';
+    if (isTotal && groups.push(now) > maxGroups) groups.shift();
+    const isLikely =
+      label === 'keyless'
+        ? !hasKeylessData && checks.some(isLarge)
+        : allAddUp && leadingWord.test(cellText(row.cells[0]));
+    if (isTotal || label === 'total' || (isLikely && skipTotals))
+      return { kind: isTotal ? 'total' : 'closing', checks: withUnexplained(checks, row, now.rows) };
+    hasKeylessData ||= label === 'keyless';
+    return label === 'keyless' && !isLikely ? undefined : openVerdict(checks, isLikely);
   };
 
   return {
     sums,
     /** Undefined for an ordinary data row. The row has the table's columns. */
-    judge: (row: Row): Verdict | undefined => {
-      const label = labelOf(row.cells, layout);
-      if (!label && !row.sumsAbove) return undefined;
-      const now = sums.now();
-      if (now.rows === 0 && label === 'total' && !row.problem) opening ??= row;
-      const starts = [start, ...groups.filter(({ rows }) => rows < now.rows)];
-      const isComparable = !row.problem && (now.rows > 0 || label === 'total');
-      const checks = isComparable ? compare(layout, sums.markOf, row, starts, now) : [];
-      const addsUp = checks.some(isProof);
-      const allAddUp = addsUp && checks.every(({ agrees }) => agrees);
-      // One row above proves little: two rows may well have the same amount.
-      const isProved = now.rows > 1 && (label === 'possible' ? addsUp : allAddUp);
-      const isTotal =
-        label === 'subtotal' ||
-        (row.sumsAbove && (label !== undefined || addsUp || isEmpty(row.cells[0]))) ||
-        (label === 'total' ? addsUp : isProved);
-      if (isTotal && addsUp && compare(layout, sums.markOf, row, [start], now).some(isProof))
-        provedRows = now.rows;
-      if (isTotal && groups.push(now) > maxGroups) groups.shift();
-      if (isTotal || label === 'total')
-        return { kind: isTotal ? 'total' : 'closing', checks: withUnexplained(checks, row, now.rows) };
-      if (label === 'keyless') return undefined;
-      const isLikely = allAddUp && leadingWord.test(cellText(row.cells[0]));
-      return { kind: 'doubtful', checks: isLikely ? checks.map(asQuestion) : checks };
-    },
+    judge,
     /** Reports the checks of a row that was left out as a total. */
     confirm: (checks: readonly TotalCheck[]): void => {
       if (checks.some(({ agrees }) => agrees)) agreeing = checks.filter(({ agrees }) => agrees);
-      report(checks.filter(({ agrees }) => !agrees));
+      report(
+        doubted,
+        checks.filter(({ agrees }) => !agrees),
+      );
     },
     /** Reports the checks of a row that was read as data in spite of its label. */
     doubt: (checks: readonly TotalCheck[]): void =>
       report(
+        doubted,
         checks.flatMap(({ isUnexplained, ...check }): TotalCheck[] => {
-          if (check.agrees) return isUnexplained ? [asQuestion(check)] : [];
-          return check.line === opening?.line ? [] : [{ ...check, isData: true }];
+          if (check.isData) return [asQuestion(check)];
+          return check.agrees || check.line === opening?.line ? [] : [{ ...check, isData: true }];
         }),
       ),
-    /** The last total that agrees, and the first few that are in doubt. */
-    checks: (): TotalCheck[] => {
+    /** The last total that agrees, and the first few that are in doubt. `lastLine` is that of the last data row. */
+    checks: (lastLine: number): TotalCheck[] => {
+      const rowsBelow = sums.now().rows - (provedRows ?? -Infinity);
       // Beside a total of all rows that agrees, the others cover a part, such as the credits.
-      const isComplete = provedRows === sums.now().rows;
-      const others = isComplete ? doubted.map(({ isUnexplained: _, ...check }) => check) : doubted;
-      return [...agreeing, ...others, ...openingChecks()];
+      const others = rowsBelow === 0 ? doubted.map(({ isUnexplained: _, ...check }) => check) : doubted;
+      const mayBeSummary = isClosed && rowsBelow > 0 && rowsBelow <= maxSummaryRows;
+      const last = agreeing.map(
+        (check, at): TotalCheck =>
+          mayBeSummary && at === 0 ? { ...check, rowBelow: lastLine, isUnexplained: true } : check,
+      );
+      return [...last, ...others, ...(opening ? openingChecks(layout, sums, opening, skipTotals) : [])];
     },
   };
 };

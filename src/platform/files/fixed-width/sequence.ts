@@ -1,0 +1,88 @@
+// Finds records that are missing from a fixed-width file. Its trailers cannot show that if the sender counted only what
+// it wrote.
+
+import type { FixedLayout, RecordType } from './layout.ts';
+
+export type Line = {
+  readonly line: number;
+  readonly text: string;
+  readonly name: string;
+  readonly type: RecordType;
+};
+export type Fail = (line: number | undefined, problem: string) => never;
+
+/** The continuations that each type of row needs: those listed between it and the next type of row. */
+const continuationsOf = ({ records }: FixedLayout): Map<string, string[]> => {
+  const byRow = new Map<string, string[]>();
+  let names: string[] = [];
+  for (const [name, { role, optional }] of Object.entries(records)) {
+    if (role === 'row') {
+      names = [];
+      byRow.set(name, names);
+    } else if (role === 'continuation' && !optional) names.push(name);
+  }
+  return byRow;
+};
+
+/** The trailer that ends the group of each header: the one whose checks count from it. */
+const trailersOf = ({ records }: FixedLayout): Map<string, string> =>
+  new Map(
+    Object.entries(records).flatMap(([name, { role, checks, optional }]) =>
+      checks.flatMap(({ since }) =>
+        since && role === 'trailer' && !optional && records[since]?.role === 'header'
+          ? [[since, name] as const]
+          : [],
+      ),
+    ),
+  );
+
+/** Requires each row's headers and continuations, and each group's trailer, unless they are optional. */
+export const openSequence = (layout: FixedLayout, fail: Fail) => {
+  const headers = Object.entries(layout.records).flatMap(([name, { role, optional }]) =>
+    role === 'header' && !optional ? [name] : [],
+  );
+  const [continuations, trailers] = [continuationsOf(layout), trailersOf(layout)];
+  /** The line of each header in effect. */
+  const open = new Map<string, number>();
+  let row: { readonly line: number; readonly awaited: Set<string> } | undefined;
+
+  /** Reported at the end, because a trailer that disagrees says more: the record was lost, and is not optional. */
+  let first: { readonly line: number; readonly expected: string } | undefined;
+
+  const lacks = (line: number, name: string, place: 'above' | 'below'): void => {
+    first ??= { line, expected: `a record ${name} ${place} this line` };
+  };
+  const endRow = (): void => {
+    for (const name of row?.awaited ?? []) lacks(row?.line ?? 0, name, 'below');
+    row = undefined;
+  };
+  const requireEnded = (header: string): void => {
+    const [line, trailer] = [open.get(header), trailers.get(header)];
+    if (line && trailer) lacks(line, trailer, 'below');
+  };
+
+  return {
+    add: ({ line, name, type: { role } }: Line): void => {
+      if (role === 'continuation') row?.awaited.delete(name);
+      else if (role !== 'skip') endRow();
+      if (role === 'header') {
+        requireEnded(name);
+        open.set(name, line);
+      } else if (role === 'trailer') {
+        for (const [header, trailer] of trailers) if (trailer === name) open.delete(header);
+      } else if (role === 'row') {
+        for (const header of headers) if (!open.has(header)) lacks(line, header, 'above');
+        row = { line, awaited: new Set(continuations.get(name)) };
+      }
+    },
+    end: (): void => {
+      endRow();
+      for (const header of open.keys()) requireEnded(header);
+      if (first)
+        fail(
+          first.line,
+          `expected ${first.expected}; get the file again, or give that record "optional: true" in the layout`,
+        );
+    },
+  };
+};
