@@ -169,6 +169,23 @@ describe('a revocation', () => {
     const successor = person('C', 'sócio', { weight: 60, from: '2026-06-15' });
     expect(signersAt(company([...partners, successor], { rules }), revokedAt)).toBe('C');
   });
+
+  it('hands quotas over at the instant of the revocation, so that seller and buyer never add up', () => {
+    const record = company(
+      [
+        person('A', 'sócio', { weight: 45, revokedAt }),
+        person('B', 'sócio', { weight: 55 }),
+        person('C', 'sócio', { weight: 45, from: '2026-06-15' }),
+      ],
+      { rules: [{ power: '*', signers: [{ sócio: { weight: 'majority' } }] }] },
+    );
+    expect([signersAt(record, justBefore), signersAt(record, revokedAt)]).toEqual(['B', 'B']);
+  });
+
+  it('accepts a replacement that is revoked at the instant at which it begins', () => {
+    const record = company([attorney('A', { revokedAt }), attorney('A', { from: '2026-06-15', revokedAt })]);
+    expect([signersAt(record, justBefore), signersAt(record, revokedAt)]).toEqual(['A', 'no_quorum']);
+  });
 });
 
 describe('a past instant as known now', () => {

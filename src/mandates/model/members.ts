@@ -111,10 +111,14 @@ const grantValidityOf = (company: Company, entry: Representative): Validity => {
   const term = grantTermOf(company, entry);
   const validity = validityOf(term);
   if (term.from === undefined) return validity;
+  const { from } = term;
+  // Seller and buyer must never hold the same quotas at once.
+  const handsOverQuotas = (other: Representative): boolean =>
+    entry.weight !== undefined && other.weight !== undefined && (termOf(company, other).from ?? '') < from;
   const handovers = (company.people ?? [])
-    .filter((other) => other !== entry && isSameGrant(other, entry))
+    .filter((other) => other !== entry && (isSameGrant(other, entry) || handsOverQuotas(other)))
     .flatMap((other) => grantTermOf(company, other).revokedAt ?? [])
-    .filter((at) => at < (term.revokedAt ?? '9') && dayInBrazil(new Date(at)) === term.from);
+    .filter((at) => at <= (term.revokedAt ?? '9') && dayInBrazil(new Date(at)) === from);
   return { ...validity, from: handovers.sort().at(-1) ?? validity.from };
 };
 

@@ -1,5 +1,4 @@
 import type { Alternative, Requirement, Rule } from '../../quorum/contract.ts';
-import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { contains, datesOf, type Office, spanOf, timeline } from './terms.ts';
 
 /** "All" and "majority" must not shrink because of how a role is spelt, or because a partner's entry ended. */
@@ -81,23 +80,10 @@ const totalAt = ({ pool, others }: Capital, time: number): number => {
 
 const officesIn = ({ pool, others }: Capital): Office[] => [...pool, ...others];
 
-/** The capital without the holders who were revoked on the day of `start`: their successors' quotas are the same ones. */
-const afterHandover = ({ pool, others }: Capital, start: number): Capital => {
-  const isHandedOver = (office: Office): boolean =>
-    office.start < start &&
-    contains(office, start) &&
-    office.end - start < 25 * 3_600_000 &&
-    dayInBrazil(new Date(office.end)) === dayInBrazil(new Date(start));
-  const staying = (offices: readonly Office[]): Office[] => offices.filter((office) => !isHandedOver(office));
-  return { pool: staying(pool), others: staying(others) };
-};
-
 /** The whole capital is the largest total that was held so far. */
 const capitalAt = (capital: Capital, time: number): number => {
   const starts = new Set(officesIn(capital).map(({ start }) => start));
-  const totals = [...starts]
-    .filter((start) => start <= time)
-    .map((start) => totalAt(afterHandover(capital, start), start));
+  const totals = [...starts].filter((start) => start <= time).map((start) => totalAt(capital, start));
   return Math.max(0, ...totals);
 };
 
