@@ -23,6 +23,26 @@ export const mentionSql = (field: Field, cpf: string): string => {
   return `CASE WHEN ${maybe.join(' OR ')} THEN regexp_matches(${textSql(field)}, ${quoteText(cpfPattern(cpf))}) ELSE false END`;
 };
 
+/** SQL for the text at a path of a JSON column. Null if the column is not JSON. */
+export const memberSql = (column: string, path: readonly (string | number)[]): string => {
+  const pointer = path.map((part) => `/${String(part).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
+  const name = quoteName(column);
+  return `CASE WHEN json_valid(${name}) THEN json_extract_string(${name}, ${quoteText(pointer)}) END`;
+};
+
+/**
+ * A SQL condition, never null: the column says that the row is this person's. A JSON document may mention anybody, so
+ * only its `member` counts, and without one nothing does.
+ */
+export const holderSql = (field: Field, member: readonly string[] | undefined, cpf: string): string => {
+  const mentions = mentionSql(field, cpf);
+  if (field.type !== 'string') return mentions;
+  const isHolder = member
+    ? `coalesce(regexp_matches(${memberSql(field.name, member)}, ${quoteText(cpfPattern(cpf))}), false)`
+    : 'false';
+  return `CASE WHEN NOT ${mentions} THEN false WHEN regexp_matches(${quoteName(field.name)}, '^\\s*[[{]') THEN ${isHolder} ELSE true END`;
+};
+
 export const anyOf = (conditions: readonly string[]): string => `(${conditions.join(' OR ') || 'false'})`;
 
 /** The files of a plan, in groups that fit the file cache. */

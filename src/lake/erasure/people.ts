@@ -13,7 +13,7 @@ import { configuredPolicies } from '../policies/policies.ts';
 import { sideTableOf } from '../policies/side-tables.ts';
 import { scanPlan } from '../scan.ts';
 import { eraseFromLake, type LakeDeps } from './erase-lake.ts';
-import { anyOf, filesWith, inGroups, mentionSql, textSql } from './mentions.ts';
+import { anyOf, filesWith, holderSql, inGroups, textSql } from './mentions.ts';
 import { declaredSubjects } from './rules.ts';
 
 /** Opens what an erasure or a search for a person needs, for as long as `work` lasts. */
@@ -68,10 +68,12 @@ const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable, cpf: 
   const plan = await planFiles(deps.lake, table);
   const subjects = declaredSubjects(policy, plan.schema);
   const records: Record<string, unknown>[] = [];
-  for (const { column, own } of subjects) {
+  for (const { column, own, member } of subjects) {
     const { fields } = plan.schema;
     const condition = anyOf(
-      fields.filter(({ name }) => name.toLowerCase() === column).map((field) => mentionSql(field, cpf)),
+      fields
+        .filter(({ name }) => name.toLowerCase() === column)
+        .map((field) => holderSql(field, member, cpf)),
     );
     // In a row about two people, the other columns may be the other's.
     const isOwn = (name: string): boolean =>

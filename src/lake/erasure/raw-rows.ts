@@ -1,18 +1,11 @@
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { cpfPattern } from '../../shared/cpf-mentions.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
-import { anyOf } from './mentions.ts';
+import { anyOf, memberSql } from './mentions.ts';
 import { deleteRule, type ErasureRequest, type RowRule, type Subject } from './rules.ts';
 
 /** The table whose rows a quarantine, change or stream table repeats, with the columns that say whose they are. */
 export type RawSource = { readonly schema: Schema; readonly subjects: readonly Subject[] };
-
-/** SQL for the text at a path of a JSON column. Null if the column is not JSON. */
-export const memberSql = (column: string, path: readonly (string | number)[]): string => {
-  const pointer = path.map((part) => `/${String(part).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
-  const name = quoteName(column);
-  return `CASE WHEN json_valid(${name}) THEN json_extract_string(${name}, ${quoteText(pointer)}) END`;
-};
 
 /** A load's rejected row is a list of cells. They are taken for the table's columns only if there are as many. */
 const cellSql = ({ fields }: Schema, column: string): string => {

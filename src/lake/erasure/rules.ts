@@ -3,7 +3,7 @@ import type { PersonalColumn } from '../iceberg/governance.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
 import { type Lineage, originOf } from '../lineage/lineage.ts';
 import type { TablePolicy } from '../policies/table-policy.ts';
-import { anyOf, mentionSql } from './mentions.ts';
+import { anyOf, holderSql } from './mentions.ts';
 
 /** Quality checks keep the rows that they rejected, of all pipelines, in this table. */
 export const failingRows = 'qualidade.linhas_reprovadas';
@@ -19,6 +19,8 @@ export type Subject = Pick<PersonalColumn, 'retain'> & {
   readonly own: readonly string[];
   /** Its path in the source's responses. */
   readonly field: string;
+  /** If the column holds JSON documents: the path of the CPF that says whose a document is. */
+  readonly member?: readonly string[] | undefined;
 };
 
 /** The subjects that a table declares. A mask alone makes none. */
@@ -28,11 +30,13 @@ export const declaredSubjects = ({ personal }: TablePolicy, { fields }: Schema):
     return declared ? [{ ...declared, name }] : [];
   });
   const count = present.filter(({ erase }) => erase).length;
-  return present.flatMap(({ name, erase, retain, field = name, with: along }) => {
+  return present.flatMap(({ name, erase, retain, field, with: along }) => {
     // With two people in a row, nothing says whose the other columns are.
     const others = along ?? (count === 1 ? present.map((each) => each.name) : []);
     const own = [name, ...others].map((each) => each.toLowerCase());
-    return erase ? [{ column: name.toLowerCase(), erase, retain, field, own }] : [];
+    const path = field?.split('.');
+    const member = path?.[0] === name && path.length > 1 ? path.slice(1) : path;
+    return erase ? [{ column: name.toLowerCase(), erase, retain, field: field ?? name, member, own }] : [];
   });
 };
 
@@ -46,11 +50,12 @@ export const derivedColumns = ({ columns }: Lineage, table: string, sources: rea
 
 /** The subjects that a model has from a source: its rows are erased as its next build would leave them. */
 export const inheritedSubjects = (lineage: Lineage, table: string, subjects: readonly Subject[]): Subject[] =>
-  subjects.flatMap(({ column, erase, own }) =>
+  subjects.flatMap(({ column, erase, own, member }) =>
     derivedColumns(lineage, table, [column]).map((name) => ({
       column: name,
       erase,
       field: name,
+      member,
       own: derivedColumns(lineage, table, own),
     })),
   );
@@ -91,7 +96,7 @@ export const deleteRule = (condition: string): RowRule => ({
 
 /**
  * The rule of a table with subjects. A row whose area or date cannot be read is kept.
- * @param subjects `matches` is a SQL condition for the person's rows. Default: the column has the CPF.
+ * @param subjects `matches` is a SQL condition for the person's rows. Default: `holderSql`.
  * @param isReleased a SQL condition for rows whose retention is known to have ended
  */
 export const subjectRule = (
@@ -115,7 +120,7 @@ export const subjectRule = (
       : 'NULL::DATE';
     const today = `DATE ${quoteText(request.at.toISOString().slice(0, 10))}`;
     const keeps = subject.retain ? `coalesce(${until} >= ${today}, NOT ${isReleased})` : 'false';
-    const matches = subject.matches ?? (field ? mentionSql(field, request.cpf) : 'false');
+    const matches = subject.matches ?? (field ? holderSql(field, subject.member, request.cpf) : 'false');
     return { ...subject, until, matches, retained: `(${matches} AND ${keeps})` };
   });
   const retained = anyOf(parts.map((part) => part.retained));

@@ -9,8 +9,7 @@ import { type GovernedTable, rowHash } from '../policies/decide.ts';
 import { scanPlan } from '../scan.ts';
 import { type ErasureDeps, eraseTable, type TableOutcome, type TableRule } from './erase-table.ts';
 import { erasedVersionsSql } from './history.ts';
-import { anyOf, filesWith, mentionSql } from './mentions.ts';
-import { memberSql } from './raw-rows.ts';
+import { anyOf, filesWith, memberSql, mentionSql } from './mentions.ts';
 import { editResponse, type Response, responsesIn, textAt } from './responses.ts';
 import {
   anonymised,

@@ -62,7 +62,7 @@ const personalColumnSchema = z.strictObject({
   retain: z.strictObject({ days: z.int().positive(), from: z.string().min(1) }).optional(),
   /** The legal ground for keeping the data, for the record of processing. */
   ground: z.string().min(1).optional(),
-  /** The field's name in the source's responses, if it is not the column's. */
+  /** The field's name in the source's responses, if it is not the column's. In a column of JSON: the CPF's path. */
   field: z.string().min(1).optional(),
 });
 
