@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
+import { mentionSql } from '../platform/privacy/search.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
 import { newId } from '../shared/ids.ts';
@@ -9,6 +10,7 @@ import {
   isCitedByOthers,
   removeDocuments,
 } from './erased-documents.ts';
+import { hasTexts, type NamesPerson, personIn, withoutTexts } from './erased-texts.ts';
 import { personalInstruments } from './model/instruments.ts';
 import { grantTermOf } from './model/members.ts';
 import type { Company, Entry } from './model/schema.ts';
@@ -27,6 +29,7 @@ export type MandateErasure = {
 };
 
 type Version = { tipo: Entry['kind']; chave: string; versao: number; conteudo: string; atual: boolean };
+type Mentioning = Version & { namesPerson: NamesPerson };
 type Request = { by: string; at: Date; reference: string; dryRun: boolean; isHeld: boolean };
 
 const erasedName = 'Pessoa apagada';
@@ -92,6 +95,7 @@ const withoutPerson = (
   company: Company,
   cpf: string,
   at: Date,
+  namesPerson: NamesPerson,
 ): Company | MandateErasure['kept'][number]['ground'] => {
   const own = (company.people ?? []).filter((entry) => entry.cpf === cpf);
   const today = dayInBrazil(at);
@@ -105,7 +109,26 @@ const withoutPerson = (
     ...withoutPersonalInstruments(company, cpf),
     people: company.people?.filter((entry) => entry.cpf !== cpf),
   };
-  return JSON.stringify(rest).includes(`"${cpf}"`) ? 'named_by_others' : rest;
+  const json = JSON.stringify(rest);
+  return json.includes(`"${cpf}"`) || hasTexts(json, namesPerson) ? 'named_by_others' : rest;
+};
+
+/** The versions that have the person as an entry, or in a text. A full scan: past versions are not indexed by person. */
+const versionsNaming = async (tx: Tx, cpf: string): Promise<Mentioning[]> => {
+  const { rows } = await tx.query<Version>(
+    `SELECT tipo, chave, v.versao, conteudo, v.versao = m.versao AS atual
+     FROM versoes_mandato v JOIN mandatos m USING (tipo, chave)
+     WHERE (tipo, chave) IN (SELECT tipo, chave FROM versoes_mandato WHERE ${mentionSql('conteudo', { cpf, aliases: [] })})`,
+  );
+  return [...Map.groupBy(rows, ({ tipo, chave }) => `${tipo} ${chave}`).values()].flatMap((versions) => {
+    const namesPerson = personIn(
+      versions.map(({ conteudo }) => JSON.parse(conteudo)),
+      cpf,
+    );
+    return versions
+      .filter(({ conteudo }) => conteudo.includes(`"${cpf}"`) || hasTexts(conteudo, namesPerson))
+      .map((version) => ({ ...version, namesPerson }));
+  });
 };
 
 /**
@@ -115,21 +138,18 @@ const withoutPerson = (
 export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Promise<MandateErasure> =>
   transaction(db, async (tx) => {
     await lockMandates(tx);
-    // Full scan: erasures are rare, and past versions are not indexed by person.
-    const { rows: versions } = await tx.query<Version>(
-      `SELECT tipo, chave, v.versao, conteudo, v.versao = m.versao AS atual
-       FROM versoes_mandato v JOIN mandatos m USING (tipo, chave) WHERE strpos(conteudo, $1) > 0`,
-      [`"${cpf}"`],
-    );
+    const versions = await versionsNaming(tx, cpf);
     const kept: MandateErasure['kept'] = [];
     const keptKeys = new Set<string>();
     const replaced: Entry[] = [];
-    for (const { tipo, chave, conteudo } of versions.filter(({ atual }) => atual || request.isHeld)) {
+    for (const { tipo, chave, conteudo, namesPerson } of versions.filter(
+      ({ atual }) => atual || request.isHeld,
+    )) {
       if (keptKeys.has(chave)) continue;
       const next = request.isHeld
         ? 'legal_hold'
         : tipo === 'companies'
-          ? withoutPerson(JSON.parse(conteudo), cpf, request.at)
+          ? withoutPerson(JSON.parse(conteudo), cpf, request.at, namesPerson)
           : chave === cpf
             ? null
             : 'named_by_others';
@@ -153,12 +173,12 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
       { id, at, author: by, approver: null, reason: `Erasure ${reference}`, document: null },
     );
     const placeholder = `apagada-${id.slice(-8)}`;
-    for (const { tipo, chave, versao, conteudo } of erased)
+    for (const { tipo, chave, versao, conteudo, namesPerson } of erased)
       await tx.query(
         'UPDATE versoes_mandato SET conteudo = $4, apagado_em = $5 WHERE (tipo, chave, versao) = ($1, $2, $3)',
-        [tipo, chave, versao, redacted(conteudo, cpf, placeholder), at],
+        [tipo, chave, versao, withoutTexts(redacted(conteudo, cpf, placeholder), namesPerson), at],
       );
-    const changes = await eraseFromChanges(tx, cpf, placeholder, request, kept.length > 0);
+    const changes = await eraseFromChanges(tx, { cpf, placeholder, erased }, request, kept.length > 0);
     if (kept.length === 0) await eraseOwnRecord(tx, cpf);
     await removeDocuments(tx, unused);
     if (erased.length + changes > 0)
@@ -198,15 +218,22 @@ const planDocuments = async (tx: Tx, cpf: string, erased: readonly Version[], wi
  */
 const eraseFromChanges = async (
   tx: Tx,
-  cpf: string,
-  placeholder: string,
+  { cpf, placeholder, erased }: { cpf: string; placeholder: string; erased: readonly Mentioning[] },
   { by, at, reference }: Request,
   keepsPending: boolean,
 ): Promise<number> => {
-  const { rows } = await tx.query<{ id: string; registros: string }>(
-    `SELECT alteracao_id AS id, registros FROM alteracoes_mandato WHERE strpos(registros, $1) > 0 AND NOT ($2 AND situacao = 'pending')`,
-    [`"${cpf}"`, keepsPending],
+  const finders = new Map(erased.map(({ tipo, chave, namesPerson }) => [`${tipo} ${chave}`, namesPerson]));
+  const { rows: candidates } = await tx.query<{ id: string; registros: string; chaves: string[] }>(
+    `SELECT alteracao_id AS id, registros, chaves FROM alteracoes_mandato
+     WHERE (chaves && $1 OR ${mentionSql('registros', { cpf, aliases: [] })}) AND NOT ($2 AND situacao = 'pending')`,
+    [[...finders.keys()], keepsPending],
   );
+  const rows = candidates.flatMap(({ id, registros, chaves }) => {
+    const own = [personIn([], cpf), ...chaves.flatMap((key) => finders.get(key) ?? [])];
+    const namesPerson: NamesPerson = (text) => own.some((finds) => finds(text));
+    const isNamed = registros.includes(`"${cpf}"`) || hasTexts(registros, namesPerson);
+    return isNamed ? [{ id, registros: withoutTexts(registros, namesPerson) }] : [];
+  });
   for (const { id, registros } of rows)
     await tx.query(
       `UPDATE alteracoes_mandato SET registros = $2, chaves = array_replace(chaves, 'people ' || $3, 'people ' || $4),

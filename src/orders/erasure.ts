@@ -60,6 +60,27 @@ const keptBy = (row: OrderRow, held: ReadonlySet<string>, now: Date): PersonsOrd
     : { ground: 'retention', until: row.excluir_em };
 };
 
+/** How many files go with their orders, and how many signed ones stay because something else has them too. */
+export type OrderFiles = { readonly released: number; readonly shared: number };
+
+/** What an erasure of these orders does with their scans, contracts and signed PDFs. */
+export const filesOfOrders = async (
+  db: Pool,
+  orders: readonly Pick<PersonsOrder, 'orderId'>[],
+): Promise<OrderFiles> => {
+  const { rows } = await db.query<OrderFiles>(
+    `SELECT count(*) FILTER (WHERE NOT is_shared)::int AS released,
+       count(*) FILTER (WHERE is_shared AND NOT is_contract)::int AS shared
+     FROM papeis_assinados p JOIN envelopes e USING (envelope_id), LATERAL (SELECT
+       p.hash_sha256 IS NOT DISTINCT FROM e.pedido->'contract'->>'sha256' AS is_contract,
+       EXISTS (SELECT FROM papeis_assinados o WHERE o.hash_sha256 = p.hash_sha256 AND o.envelope_id <> ALL ($1))
+         OR EXISTS (SELECT FROM documentos_mandato d WHERE d.hash_sha256 = p.hash_sha256) AS is_shared) f
+     WHERE envelope_id = ANY ($1)`,
+    [orders.map(({ orderId }) => orderId)],
+  );
+  return rows[0] ?? { released: 0, shared: 0 };
+};
+
 /**
  * Deletes orders with their parties, people, evidence, messages, e-mails and stored review answers. The audit
  * trail stays, because it identifies people only by opaque ids.

@@ -35,6 +35,8 @@ export {
   eraseOrders,
   eraseOrphanedMessages,
   eraseStoredMessages,
+  filesOfOrders,
+  type OrderFiles,
   ordersOfPerson,
   type PersonsOrder,
 } from './erasure.ts';

@@ -13,6 +13,8 @@ export type ConsorcioDatabase = {
   readonly quota: (grupo: string, numero: number) => Promise<Quota | undefined>;
   /** Returns the keys of all quotas that have a holder. */
   readonly quotaKeys: () => Promise<readonly QuotaKey[]>;
+  /** How many members have a CPF, with or without a quota. */
+  readonly countMembers: (cpf: string) => Promise<number>;
 };
 
 const plansOf = async (query: Query): Promise<Plan[]> => {
@@ -109,10 +111,20 @@ const quotaKeysOf = async (query: Query): Promise<QuotaKey[]> => {
   return rows.map(({ text, integer }) => ({ grupo: text('Grupo'), numero: integer('Numero') }));
 };
 
+const countMembersOf = async (query: Query, cpf: string): Promise<number> => {
+  let count = 0;
+  for (const spelling of [cpf, `000${cpf}`, cpf.replace(/(...)(...)(...)/, '$1.$2.$3-')]) {
+    const where = { Documento: spelling };
+    count += (await selectRows(query, { columns: ['Id'], from: 'Consorciado', where, order: 'Id' })).length;
+  }
+  return count;
+};
+
 /** The consórcio database behind a connection to SQL Server or PostgreSQL. */
 export const databaseOn = (query: Query): ConsorcioDatabase => ({
   plans: () => plansOf(query),
   indexMonths: () => indexMonthsOf(query),
   quota: (grupo, numero) => quotaOf(query, grupo, numero),
   quotaKeys: () => quotaKeysOf(query),
+  countMembers: (cpf) => countMembersOf(query, cpf),
 });

@@ -1,3 +1,4 @@
+import type { Pool } from 'pg';
 import {
   areasOnLegalHold,
   copyPurger,
@@ -5,6 +6,7 @@ import {
   hasRemainingData,
   otherCopiesText,
 } from '../../archive/archive.ts';
+import { membersColumn, searchMembers } from '../../consorcio/consorcio.ts';
 import { eraseFromLake, type LakeErasure, openConfiguredLake, withLakeDeps } from '../../lake/lake.ts';
 import type { MandateErasure } from '../../mandates/mandates.ts';
 import { eraseStoredMessages, type PersonsOrder } from '../../orders/orders.ts';
@@ -19,7 +21,12 @@ import { jsonOption } from '../../platform/cli/json-option.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
-import { identify, searchDatabase, searchStore } from '../../platform/privacy/search.ts';
+import {
+  type DatabaseFinding,
+  identify,
+  searchDatabase,
+  searchStore,
+} from '../../platform/privacy/search.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { removeEndedReportFiles, reportsThatMayContain } from '../../reports/reports.ts';
 import { isCpf } from '../../shared/cpf-cnpj.ts';
@@ -55,6 +62,20 @@ Exit codes: 0 only copies that expire by themselves remain, 1 other data remains
     .action((cpf: string, options: EraseOptions) => erase(context, plainDocument(cpf), options));
 };
 
+/** A consórcio database that cannot be read is listed as remaining, so that the rest of the result is not lost. */
+const searchConsorcio = (
+  db: Pool,
+  url: string | undefined,
+  cpf: string,
+): Promise<{ found: DatabaseFinding[]; unsearched: Leftovers['remaining'] }> =>
+  searchMembers(db, url, cpf).then(
+    (found) => ({ found, unsearched: [] }),
+    () => {
+      const why = 'the consórcio database could not be searched; check CONSORCIO_URL and erase again';
+      return { found: [], unsearched: [{ place: `database ${membersColumn.table}`, rows: null, why }] };
+    },
+  );
+
 const erase = async (context: CliContext, cpf: string, options: EraseOptions): Promise<void> => {
   const { client = cpf, reference, dryRun = false, json } = options;
   if (!isCpf(cpf)) throw new ExpectedError('expected a CPF: eleven digits with valid check digits');
@@ -86,11 +107,13 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
       ];
       await copyPurger(config, store)(prefixes);
     }
-    const database = await searchDatabase(db, person);
-    const leftovers = leftoversOf({
+    const { found, unsearched } = await searchConsorcio(db, config.CONSORCIO_URL, cpf);
+    const database = [...(await searchDatabase(db, person)), ...found];
+    const { remaining, expiring } = leftoversOf({
       ...{ dryRun, desk, mandates: others.mandates, isHeld: heldAreas.length > 0, database, lake: inLake },
       store: await searchStore(store, cpf),
     });
+    const leftovers = { remaining: [...remaining, ...unsearched], expiring };
     const erased = desk.erased.map(({ orderId }) => orderId);
     const answer = {
       dryRun,
@@ -115,7 +138,7 @@ const grounds = {
 
 const mandateGrounds = {
   in_office: 'the person is in office; end their term first',
-  named_by_others: 'a rule or another entry names the person; change it first',
+  named_by_others: 'a rule, an instrument or another entry names the person; change it first',
   legal_hold: 'an area is under a legal hold',
 } as const;
 

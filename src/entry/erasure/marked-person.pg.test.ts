@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
 import { memoryOrders } from '../../../test/archive/memory-orders.ts';
@@ -11,6 +13,8 @@ import { exportNow } from '../../../test/services/export-now.ts';
 import { ingestEvents } from '../../../test/services/ingest-events.ts';
 import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/mandates.ts';
 import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
+import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
+import { testAuthority } from '../../../test/services/signing-authority.ts';
 import { register as consolidate } from '../../consolidate/cli.ts';
 import { createTag, loadTable } from '../../lake/lake.ts';
 import { register as load } from '../../load/cli.ts';
@@ -18,6 +22,7 @@ import { register as modelCommands } from '../../models/cli.ts';
 import { definePipeline } from '../../pipelines/definition/define.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
 import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
+import { openZip } from '../../platform/files/zip.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import type { SubjectReport } from '../../reports/subject/subject.ts';
 import { register as access } from '../commands/access.ts';
@@ -29,6 +34,9 @@ const dotted = (cpf: string): string => cpf.replace(/(...)(...)(...)(..)/, '$1.$
 const cnpj = '71000001000184';
 const marks = [zuleica, dotted(zuleica), 'Zuleica', 'zuleica@'];
 
+const authority = testAuthority();
+
+let trustFolder: string;
 let desk: MandatesDesk;
 let pipelines: PipelineFixture;
 let env: Record<string, string>;
@@ -58,6 +66,39 @@ const erase = async (cpf: string, ...flags: string[]): Promise<Answer> => {
   );
   return { ...answer, exitCode: process.exitCode ?? 0 };
 };
+
+const answerFor = async (document: string): Promise<SubjectReport> =>
+  (
+    await desk.call<SubjectReport>('POST', '/v1/reports/subject', {
+      as: await desk.token('*', 'admin'),
+      body: { document, purpose: 'Pedido do titular 4711' },
+    })
+  ).body;
+
+/** Places an order that awaits signatures, and uploads a contract that names a person and that they have signed. */
+const orderSignedBy = async (name: string, cpf: string): Promise<{ key: string; signed: Buffer }> => {
+  const [{ orderKey: key }, as] = [await desk.orderFor(cnpj), await desk.own()];
+  const contract = contractPdf([`Contrato com ${name}, CPF ${dotted(cpf)}`]);
+  await desk.upload(`/v1/orders/${key}/contract`, as, contract);
+  const signed = signPdf(contract, authority.person(name, cpf), { at: new Date(Date.now() + 1_000) });
+  expect((await desk.upload(`/v1/orders/${key}/signed-document`, as, signed)).status).toBe(200);
+  await desk.db.query(`UPDATE envelopes SET excluir_em = now() - interval '1 day' WHERE envelope_id = $1`, [
+    key,
+  ]);
+  return { key, signed };
+};
+
+const subscribe = (subject: string, email: string) =>
+  desk.db.query(
+    `INSERT INTO mandate_subscriptions VALUES ('portal', $1, $2, 30, $3, now(), now() + interval '1 year')`,
+    [subject, email, JSON.stringify({ scopes: [], areas: [], names: [email] })],
+  );
+
+const silence = (id: string, match: object, reason: string) =>
+  desk.db.query(
+    `INSERT INTO alert_silences (silence_id, match, reason, silenced_by, starts_at, ends_at) VALUES ($1, $2, $3, 'operator', now(), now())`,
+    [id, JSON.stringify(match), reason],
+  );
 
 const loadCsv = async (table: string, text: string, ...flags: string[]) =>
   JSON.parse(
@@ -233,10 +274,16 @@ const fillArchive = async (): Promise<void> => {
 };
 
 beforeAll(async () => {
-  desk = await openMandatesDesk();
+  trustFolder = await mkdtemp(join(tmpdir(), 'lastro-trust-'));
+  desk = await openMandatesDesk({ SIGNATURE_TRUST: await authority.writeTrust(trustFolder) });
   dynamo = await startOrdersTable();
   const entries = {
-    'app.eventos': { about: '', personal: { document: { shown: 'hidden', erase: 'delete' } } },
+    'app.eventos': { about: '', personal: { document: { shown: 'hidden', erase: 'delete', field: 'cpf' } } },
+    'bronze.avais': {
+      about: '',
+      personal: { documento: { erase: 'delete', field: 'documento.titular.cpf' } },
+    },
+    'bronze.avisos': { about: '', personal: { documento: { erase: 'delete' } } },
     '*': { about: '' },
   };
   const policies = await file('policies.json', JSON.stringify({ purposes: {}, tables: entries }));
@@ -254,6 +301,8 @@ beforeAll(async () => {
   await apply(false, `Posse de Zuleica Quaresma, CPF ${dotted(zuleica)}`);
   ({ orderKey } = await desk.orderFor(cnpj, { guarantors: [{ type: 'person', document: gaspar }] }));
   await apply(true, 'Fim do mandato');
+  await subscribe('u-1', 'zuleica@q.example');
+  await silence('sil_1', { name: 'MailWaits' }, 'A caixa de Zuleica Quaresma está cheia');
   await fillLake();
   await fillStream();
   await fillArchive();
@@ -280,6 +329,7 @@ afterAll(async () => {
   await pipelines.close();
   await dynamo.close();
   await desk.close();
+  await rm(trustFolder, { recursive: true });
 });
 afterEach(() => {
   process.exitCode = undefined;
@@ -291,10 +341,7 @@ describe('a person who is in every capability', () => {
     const dry = await erase(zuleica, '--dry-run');
     const plainHash = hash('sha256', JSON.stringify({ clientId: zuleica })).slice(0, 16);
     expect(await placesWith([...marks, plainHash])).toEqual(before);
-    const { body } = await desk.call<SubjectReport>('POST', '/v1/reports/subject', {
-      as: await desk.token('*', 'admin'),
-      body: { document: zuleica, purpose: 'Pedido do titular 4711' },
-    });
+    const body = await answerFor(zuleica);
     expect(body.mandates).toMatchObject({
       record: [{ content: { name: 'Zuleica Quaresma', born: '1970-03-04' } }],
       companies: [{ cnpj, entries: [{ role: 'diretor' }] }, { current: true }],
@@ -414,6 +461,131 @@ describe('a credit decision', () => {
     await request('p-2', 'Pedido de Gaspar Fiador, por telefone');
     expect(listed(await erase(gaspar, '--dry-run'))).toContain('database revisoes_decisao.pedido');
   });
+});
+
+describe('a signed PDF', () => {
+  it('is in the answer, and is listed until its file is removed', async () => {
+    const cpf = '77100333342';
+    const { key, signed } = await orderSignedBy('Zeca Testemunha', cpf);
+    const sha256 = hash('sha256', signed);
+    expect((await answerFor(cpf)).currentOrders).toMatchObject([
+      { orderKey: key, signatures: [{ paper: sha256 }], signedDocuments: [{ sha256 }] },
+    ]);
+    const answer = await erase(cpf);
+    expect(answer).toMatchObject({ exitCode: 0, desk: { erased: [key] } });
+    expect(await placesWith([cpf, dotted(cpf), 'Zeca'])).toEqual(['store mandates/documents/']);
+    expect(listed(answer)).toContain('store mandates/documents/');
+  });
+
+  it('remains under a hold on another area, or if another order has it too', async () => {
+    const cpf = '77100666660';
+    const { signed } = await orderSignedBy('Hugo Testemunha', cpf);
+    await desk.upload(
+      `/v1/orders/${(await desk.orderFor(cnpj)).orderKey}/papers?name=a.pdf`,
+      await desk.own(),
+      signed,
+    );
+    await desk.db.query(
+      `INSERT INTO archive_areas (area_id, hold_reason, hold_since, hold_by) VALUES ('CRD01', 'P', now(), 'x')`,
+    );
+    const answer = await erase(cpf);
+    await desk.db.query('DELETE FROM archive_areas');
+    expect([answer.exitCode, ...answer.remaining.map(({ why }) => why)]).toEqual([
+      1,
+      expect.stringContaining('legal hold'),
+      expect.stringContaining('the same signed file'),
+    ]);
+  });
+
+  it('is audited when it is only checked', async () => {
+    const signed = signPdf(contractPdf(), authority.person('Osvaldo Outro', osvaldo));
+    await desk.upload('/v1/signatures/check', await desk.own('mandates:read'), signed);
+    const { rowCount } = await desk.db.query(
+      `SELECT FROM trilha_auditoria WHERE acao = 'mandate.signatures'`,
+    );
+    expect(rowCount).toBe(1);
+  });
+});
+
+describe("a mandate's texts", () => {
+  const [cpf, company] = ['77100222273', '77100001000132'];
+  const apply = (title: string, text: string) =>
+    desk.apply({
+      companies: [
+        {
+          cnpj: company,
+          name: 'Alfa Ltda',
+          instruments: [{ id: 'ata', kind: 'ata', title }],
+          people: [
+            { cpf, name: 'Rita Marcada', role: 'diretor', until: '2021-01-01', instrument: 'ata' },
+            { cpf: osvaldo, name: 'Rita Marcada Filha', role: 'diretor' },
+          ],
+          rules: [{ power: '*', signers: [{ diretor: 1 }], text }],
+        },
+      ],
+    });
+
+  it('have masked CPFs in a statement of powers', async () => {
+    await apply('Ata de 2020', `Administra a sócia de CPF ${dotted(cpf)}.`);
+    const path = join(desk.home, 'poderes.xlsx');
+    await desk.mandates(['statement', company, '--out', path]);
+    using zip = await openZip({ path, name: 'poderes.xlsx' });
+    let text = '';
+    for (const entry of zip.entries) text += await buffer(entry.chunks());
+    expect(text).toContain('a sócia de CPF ***.002.222-**');
+  });
+
+  it('keep the person while they name them, and lose them in past versions', async () => {
+    const kept = { exitCode: 1, mandates: { kept: [{ record: company, ground: 'named_by_others' }] } };
+    expect(await erase(cpf, '--dry-run')).toMatchObject(kept);
+    await apply('Eleição de RITA MARCADA', 'Administra a sócia.');
+    expect(await erase(cpf)).toMatchObject(kept);
+    expect((await answerFor(cpf)).mandates.companies[0]?.instruments).toMatchObject([{ id: 'ata' }]);
+    await apply('Ata de 2020', 'Administra Rita Marcada Filha.');
+    await desk.mandates(['worklist']);
+    expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
+    expect(await placesWith([cpf, dotted(cpf), 'RITA', 'Marcada"'])).toEqual([]);
+  });
+});
+
+it('lists the person in alerts and among the members of a consórcio', async () => {
+  const cpf = '77100444411';
+  await silence('sil_2', { table: `export_${cpf}` }, `Carga de ${dotted(cpf)}`);
+  await desk.db.query(`CREATE SCHEMA consorcio; CREATE TABLE consorcio.consorciado (id int, documento char(14));
+    INSERT INTO consorcio.consorciado VALUES (1, '${cpf}'), (2, '${osvaldo}')`);
+  const answer = await erase(cpf);
+  expect([answer.exitCode, listed(answer)]).toEqual([
+    1,
+    ['database alert_silences.match', 'database consorcio.consorciado.documento'],
+  ]);
+  expect(await placesWith([cpf, dotted(cpf)])).toEqual(listed(answer));
+  expect((await answerFor(cpf)).database).toEqual(answer.database);
+  await desk.db.query('ALTER TABLE consorcio.consorciado DROP COLUMN documento');
+  expect((await erase(cpf)).remaining.at(-1)?.why).toContain('could not be searched');
+  await desk.db.query('DROP SCHEMA consorcio CASCADE');
+});
+
+it("deletes a stream's events only where the declared field has the CPF, and lists the others", async () => {
+  const cpf = '77100555590';
+  const [own, others] = [
+    `{"titular":{"cpf":"${cpf}"}}`,
+    `{"titular":{"cpf":"${osvaldo}"},"avalista":"${cpf}"}`,
+  ];
+  for (const stream of ['avais', 'avisos'])
+    await ingestEvents({ pool: desk.db, lake: pipelines.lake }, stream, '2024-01-10', [
+      ['a', own],
+      ['b', others],
+    ]);
+  expect((await answerFor(cpf)).lake.map(({ rows }) => rows)).toEqual([2, 2]);
+  expect(JSON.stringify(await answerFor(cpf))).not.toContain(osvaldo);
+  expect(await erase(cpf)).toMatchObject({
+    exitCode: 1,
+    remaining: [
+      { place: 'lake bronze.avais', rows: 1 },
+      { place: 'lake bronze.avisos', rows: 2 },
+    ],
+  });
+  expect(await pipelines.rows('bronze.avais', 'documento')).toEqual([{ documento: others }]);
 });
 
 it('refuses to search or export the audit trail for a period that ends before it begins', async () => {

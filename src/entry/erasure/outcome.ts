@@ -23,6 +23,8 @@ export type Searched = Pick<PersonErased, 'desk' | 'mandates'> & {
   readonly lake: LakeErasure;
 };
 
+const documentsPlace = 'store mandates/documents/';
+
 const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): string =>
   ({
     undeclared: `the CPF is in ${columns.join(', ')}, and no declaration lets these rows be erased`,
@@ -59,6 +61,11 @@ export const leftoversOf = ({
   );
   const hasExports = desk.erased.length > 0 || lake.remaining.some(isExported);
   const expires = (place: string, when: string) => ({ place, rows: null, when });
+  const hasFiles = mandates.documents.removed + desk.files.released > 0;
+  const keptFiles = [
+    hasFiles && isHeld && 'files of the erased orders stay until no area is under a legal hold',
+    desk.files.shared > 0 && 'another order or a mandate has the same signed file as an erased order',
+  ].filter((why) => why !== false);
   return {
     remaining: [
       ...database
@@ -74,6 +81,7 @@ export const leftoversOf = ({
         rows: null,
         why: `Retention: ${retention}`,
       })),
+      ...keptFiles.map((why) => ({ place: documentsPlace, rows: null, why })),
     ],
     expiring: [
       ...database
@@ -86,7 +94,7 @@ export const leftoversOf = ({
       ...(hasExports
         ? [expires('lake gold.envelopes', 'current rows within a minute, then with the older snapshots')]
         : []),
-      ...(mandates.documents.removed > 0 ? [expires('store mandates/documents/', 'after a day')] : []),
+      ...(hasFiles && !isHeld ? [expires(documentsPlace, 'after a day')] : []),
     ],
   };
 };

@@ -5,6 +5,8 @@ import { eraseFromMandates, type MandateErasure } from '../../mandates/mandates.
 import {
   eraseOrders,
   eraseOrphanedMessages,
+  filesOfOrders,
+  type OrderFiles,
   ordersOfPerson,
   type PersonsOrder,
 } from '../../orders/orders.ts';
@@ -40,7 +42,11 @@ export type PersonErasure = {
 };
 
 export type PersonErased = {
-  readonly desk: { readonly erased: readonly PersonsOrder[]; readonly kept: readonly PersonsOrder[] };
+  readonly desk: {
+    readonly erased: readonly PersonsOrder[];
+    readonly kept: readonly PersonsOrder[];
+    readonly files: OrderFiles;
+  };
   readonly mandates: MandateErasure;
   readonly reports: readonly string[];
 };
@@ -66,6 +72,7 @@ const eraseFromDatabase = async (
   const { until } = request;
   const orders = (await ordersOfPerson(db, cpf, at)).filter(({ createdAt }) => !until || createdAt <= until);
   const erased = orders.filter(({ kept }) => kept === null);
+  const files = await filesOfOrders(db, erased);
   const reports = [
     ...new Set([
       ...(await reportsOnPerson(db, cpf)),
@@ -82,7 +89,7 @@ const eraseFromDatabase = async (
     await eraseOrphanedMessages(db, cpf, at);
   }
   const mandates = await eraseFromMandates(db, cpf, request);
-  return { desk: { erased, kept: orders.filter(({ kept }) => kept !== null) }, mandates, reports };
+  return { desk: { erased, kept: orders.filter(({ kept }) => kept !== null), files }, mandates, reports };
 };
 
 const entryKind = 'person.erasure';

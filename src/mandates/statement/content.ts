@@ -1,4 +1,5 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import { type Company, documentOf, type Representative } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
@@ -51,6 +52,13 @@ type Input = {
   /** A client is not told who at the bank approved a version. */
   isClient: boolean;
 };
+
+/** Masks the valid CPFs in a text whose other numbers, such as amounts and registry references, must stay as written. */
+const maskCpfs = (text: string): string =>
+  text.replace(/(?<![\p{L}\d])(?:\d{3}[ ./-]?){3}\d{2}(?![\p{L}\d])/gu, (found) => {
+    const digits = found.replace(/\D/g, '');
+    return isCpf(digits) ? maskCpf(digits) : found;
+  });
 
 const citationOf = (
   { instruments = [] }: Company,
@@ -213,7 +221,10 @@ export const statementOf = (input: Input): Statement => {
       ['Leitura', reading],
       ['Emitida por', `${input.bank}, em ${instantWords(input.issuedAt)} (horário de Brasília)`],
     ],
-    sections: sections.filter((section) => section.rows.length > 0),
+    sections: sections
+      .filter((section) => section.rows.length > 0)
+      // Clauses quote CPFs too.
+      .map((section) => ({ ...section, rows: section.rows.map((cells) => cells.map(maskCpfs)) })),
     notes: notesOf(input),
   };
 };

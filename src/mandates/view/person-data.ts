@@ -26,8 +26,10 @@ export const mandatesOfPerson = async (db: Db, cpf: string) => {
       .filter(({ chave }) => chave === cpf)
       .map((row) => ({ ...about(row), content: JSON.parse(row.conteudo) as object })),
     companies: companies.map((row) => {
-      const { name, people = [] } = JSON.parse(row.conteudo) as Company;
-      return { cnpj: row.chave, name, ...about(row), entries: people.filter((entry) => entry.cpf === cpf) };
+      const { name, people = [], instruments = [] } = JSON.parse(row.conteudo) as Company;
+      const entries = people.filter((entry) => entry.cpf === cpf);
+      const cited = instruments.filter(({ id }) => entries.some(({ instrument }) => instrument === id));
+      return { cnpj: row.chave, name, ...about(row), entries, instruments: cited };
     }),
     /** Versions of other people's records that name the person, as a spouse for example. */
     namedByOthers: rows.filter(({ tipo, chave }) => tipo === 'people' && chave !== cpf).length,

@@ -75,15 +75,15 @@ export const signatureCheckRoutes =
           const { bytes, sha256 } = checkPdfUpload('file', request.body);
           const [now, caller] = [deps.clock(), callerKey(principal)];
           const check = await deps.checkPdf(bytes, { caller });
-          if (!act) return check;
           await recordAudit(deps.db, {
             at: now,
             by: principal.subject,
             action: 'mandate.signatures',
-            resource: act.company,
+            resource: act?.company ?? 'file',
             requestId: request.id,
             detail: { sha256 },
           });
+          if (!act) return check;
           const question = { ...act, signers: check.signatures, receivedAt: now, client: caller };
           return { ...check, ...(await checkAuthority(deps, question)) };
         },

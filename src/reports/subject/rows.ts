@@ -3,6 +3,8 @@ import { ordersOfPerson } from '../../orders/orders.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { auditTextSql } from '../../platform/security/audit-texts.ts';
 
+const isSignerSql = `s.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('cpf', $1::text))`;
+
 const ordersSql = `
   SELECT e.envelope_id AS "orderKey", e.area_id AS "areaId", e.status_envelope AS status,
     to_json(e.data_criacao) #>> '{}' AS "createdAt", to_json(e.decidido_em) #>> '{}' AS "decidedAt",
@@ -11,6 +13,7 @@ const ordersSql = `
        UNION ALL SELECT 'requisitante' WHERE e.requisitante_id = $1
        UNION ALL SELECT 'representante' FROM participantes p WHERE p.envelope_id = e.envelope_id AND p.documento = $1
        UNION ALL SELECT 'signatário' FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND a.documento = $1
+       UNION ALL SELECT 'signatário' FROM documentos_assinados s WHERE s.envelope_id = e.envelope_id AND ${isSignerSql}
        UNION ALL SELECT 'representante' FROM outras_decisoes d WHERE d.envelope_id = e.envelope_id AND $1 = ANY (d.documentos)
        UNION ALL SELECT 'solicitante' WHERE e.pedido->>'requestedBy' = $1
        UNION ALL SELECT 'citado no pedido'
@@ -20,6 +23,11 @@ const ordersSql = `
        'enabled', p.habilitado, 'notifiedAt', (SELECT min(n.enviada_em) FROM notificacoes n
          WHERE n.envelope_id = p.envelope_id AND n.destinatario = p.pessoa_id)) ORDER BY p.parte), '[]')
      FROM participantes p WHERE p.envelope_id = e.envelope_id AND p.documento = $1) AS contacts,
+    (SELECT coalesce(json_agg(json_build_object('signedAt', a.assinada_em, 'refusal', a.motivo_recusa, 'paper', a.papel_sha256)
+       ORDER BY a.assinada_em), '[]')
+     FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND a.documento = $1) AS signatures,
+    (SELECT coalesce(json_agg(json_build_object('sha256', s.hash_sha256, 'receivedAt', s.recebido_em) ORDER BY s.recebido_em), '[]')
+     FROM documentos_assinados s WHERE s.envelope_id = e.envelope_id AND ${isSignerSql}) AS "signedDocuments",
     (SELECT coalesce(json_agg(json_build_object('partner', v.parceiro, 'receivedAt', v.recebida_em, 'sha256', v.hash_sha256)
        ORDER BY v.recebida_em), '[]')
      FROM evidencias v WHERE v.envelope_id = e.envelope_id AND strpos(v.corpo, $1) > 0) AS evidence,

@@ -1,6 +1,7 @@
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
+import { searchMembers } from '../../consorcio/consorcio.ts';
 import { findInLake, openConfiguredLake, withLakeDeps } from '../../lake/lake.ts';
 import { mandatesOfPerson } from '../../mandates/mandates.ts';
 import { withOpened } from '../../platform/cli/context.ts';
@@ -33,6 +34,7 @@ const notes = [
   'issuedReports lists the reports that name the person. Reports on a whole area may include the person without naming them; their files are deleted after the retention period, and the requester and purpose stay in the audit trail.',
   'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are; elsewhere the rows are only counted, because they may be about someone else.',
   'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
+  'Credit decisions and batch scores do not store the customer, so they are found only if they mention the CPF. Look them up by the ids of the applications.',
 ];
 
 /**
@@ -79,7 +81,10 @@ export const subjectReport = async (
   });
   const { config, db: pool } = deps;
   const places = await withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => ({
-    database: await searchDatabase(pool, await identify(pool, cpf)),
+    database: [
+      ...(await searchDatabase(pool, await identify(pool, cpf))),
+      ...(await searchMembers(pool, config.CONSORCIO_URL, cpf)),
+    ],
     store: await searchStore(lake.store, cpf),
     lake: await withLakeDeps({ config, pool, lake }, (tools) => findInLake(tools, cpf)),
   }));

@@ -1,0 +1,31 @@
+import type { Pool } from 'pg';
+import { addressOf } from '../platform/postgres/pool.ts';
+import type { DatabaseFinding } from '../platform/privacy/search.ts';
+import { openDatabase, schema } from './database/open-database.ts';
+
+/** The place of the members' documents, as an erasure lists it. */
+export const membersColumn = { table: `${schema}.consorciado`, column: 'documento' } as const;
+
+/**
+ * Finds a person among the members of the consórcio database, if there is one. Lastro only reads it, so they are kept.
+ * @throws if the database cannot be read
+ */
+export const searchMembers = async (
+  db: Pool,
+  url: string | undefined,
+  cpf: string,
+): Promise<DatabaseFinding[]> => {
+  const { rows: local } = await db.query('SELECT WHERE to_regclass($1) IS NOT NULL', [membersColumn.table]);
+  if (url === undefined && local.length === 0) return [];
+  const database = openDatabase(url ?? addressOf(db), 1);
+  const rows = await database.countMembers(cpf).finally(database.close);
+  const finding = {
+    activity: 'consorcio',
+    ...membersColumn,
+    rows,
+    treatment: 'kept',
+    ground: 'Lastro only reads the consórcio database; erase the person in the system that owns it',
+    retention: 'That of the consórcio administrator',
+  } as const;
+  return rows > 0 ? [finding] : [];
+};

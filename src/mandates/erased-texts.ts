@@ -1,0 +1,49 @@
+import { erasedText } from '../platform/privacy/redact.ts';
+import { cpfPattern } from '../shared/cpf-mentions.ts';
+import type { Company } from './model/schema.ts';
+
+const fold = (text: string): string =>
+  text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/\s+/g, ' ');
+
+const wordsOf = (text: string): string =>
+  ` ${fold(text)
+    .replace(/[^\p{L}\p{N}]+/gu, ' ')
+    .trim()} `;
+
+/** Whether a text names one person. */
+export type NamesPerson = (text: string) => boolean;
+
+/**
+ * Finds a person in one company's texts, by the CPF or by a full name that its versions give them. A name that is, or is
+ * part of, another representative's does not count.
+ */
+export const personIn = (versions: readonly Company[], cpf: string): NamesPerson => {
+  const entries = versions.flatMap(({ people = [] }) => people);
+  const namesOf = (isOwn: boolean): string[] => [
+    ...new Set(entries.filter((entry) => (entry.cpf === cpf) === isOwn).map(({ name }) => wordsOf(name))),
+  ];
+  const own = namesOf(true).filter((name) => name.trim().includes(' '));
+  const longer = namesOf(false).filter((other) => own.some((name) => other.includes(name)));
+  const pattern = new RegExp(cpfPattern(cpf));
+  return (text) => {
+    const words = longer.reduce((rest, other) => rest.replaceAll(other, ' | '), wordsOf(text));
+    return pattern.test(text) || own.some((name) => words.includes(name));
+  };
+};
+
+/** A record or a change as JSON, without the titles, clauses and other free text that name the person. */
+export const withoutTexts = (json: string, namesPerson: NamesPerson): string => {
+  const erase = (text: unknown): unknown =>
+    typeof text === 'string' && namesPerson(text) ? erasedText : text;
+  return JSON.stringify(
+    JSON.parse(json, (key, value) => {
+      if (key === 'reservations' && Array.isArray(value)) return value.map(erase);
+      if (key === 'facts' && value?.constructor === Object)
+        return Object.fromEntries(Object.entries(value).map(([id, text]) => [id, erase(text)]));
+      return ['title', 'text', 'registry'].includes(key) ? erase(value) : value;
+    }),
+  );
+};
+
+export const hasTexts = (json: string, namesPerson: NamesPerson): boolean =>
+  withoutTexts(json, namesPerson) !== withoutTexts(json, () => false);
