@@ -133,6 +133,10 @@ export const checkCommand = async (context: CliContext, { json }: Json): Promise
   const [{ rules }, routes] = await Promise.all([configuredRules(config), routesOf(context)]);
   const told = onCall(routes, clock());
   const found = { rules: rules.map(({ name }) => name), routes: routes.routes.length, onCall: told };
+  if (config.ALERT_ROUTES === undefined && routes.routes.length > 0)
+    context.stderr.write(
+      'warning: ALERT_ROUTES is not set. These are the example routes of the sandbox, which notify no real person.\n',
+    );
   const people = told.map(({ receiver, name }) => `${receiver}: ${name}`).join(', ');
   await writeOutput(
     context,

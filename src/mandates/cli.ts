@@ -28,7 +28,11 @@ export const register: RegisterCommands = (program, context) => {
   const mandates = program
     .command('mandates')
     .description('manage areas, companies and their signing rules')
-    .addHelpText('after', examples);
+    .addHelpText('after', examples)
+    .hook('postAction', async (_, command) => {
+      if (['show', 'export', 'worklist'].includes(command.name()))
+        await (await import('./restore/commands.ts')).warnOfRestore(context);
+    });
   const storing = (name: string, description: string) =>
     mandates
       .command(name)

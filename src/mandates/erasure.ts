@@ -249,7 +249,7 @@ const eraseOwnRecord = async (tx: Tx, cpf: string): Promise<void> => {
   await tx.query(
     `WITH versoes AS (DELETE FROM versoes_mandato WHERE tipo = 'people' AND chave = $1),
        atual AS (DELETE FROM mandatos WHERE tipo = 'people' AND chave = $1),
-       pendentes AS (DELETE FROM unconfirmed_mandates WHERE tipo = 'people' AND chave = $1),
+       pendentes AS (DELETE FROM unconfirmed_mandates WHERE tipo = 'people' AND chave = ANY (with_subjects(ARRAY[$1::text]))),
        pessoas AS (DELETE FROM pessoas_mandato WHERE tipo = 'people' AND chave = $1)
      DELETE FROM respostas_revisao WHERE parte = $1 OR acerto->>'cpf' = $1`,
     [cpf],

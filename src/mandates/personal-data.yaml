@@ -15,6 +15,7 @@
       plain: alteracao_id situacao documento
     documentos_mandato: { erased: parte nome, kept: enviado_por, plain: hash_sha256 tipo_midia }
     unconfirmed_mandates: { erased: chave, plain: tipo hash_sha256 }
+    lost_subject_keys: { plain: inner_pad outer_pad }
     mandate_work_items: { plain: list cnpj kind ref }
     mandate_analyses: { plain: cnpj }
     mandate_subscriptions: { deleted: email, kept: client_id subject rights }

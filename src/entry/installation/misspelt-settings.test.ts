@@ -6,6 +6,7 @@ it.each([
   ['DATABASE_URI', 'DATABASE_URL'],
   ['WEBHOOK_ALLOW_PRIVAT', 'WEBHOOK_ALLOW_PRIVATE'],
   ['LASTRO_DATABASE_URL', 'DATABASE_URL'],
+  ['LASTRO_BACKUP_STOR', 'BACKUP_STORE'],
   ['lastro_home', 'LASTRO_HOME'],
 ])('suggests a setting for %s, without showing the value', (name, meant) => {
   expect(misspeltSettings({ [name]: 'secret' })).toEqual([

@@ -31,17 +31,22 @@ const foreignLetters = (one: string, other: string): number => {
   return count;
 };
 
+const nearestWithin = (name: string, limit: number): string | undefined => {
+  const [nearest] = Object.keys(settings)
+    .filter((known) => Math.abs(known.length - name.length) <= limit && foreignLetters(name, known) <= limit)
+    .map((known) => ({ known, distance: editDistance(name, known) }))
+    .sort((one, next) => one.distance - next.distance);
+  return nearest && nearest.distance <= limit ? nearest.known : undefined;
+};
+
 const nearestSetting = (variable: string): string | undefined => {
   const name = variable.toUpperCase();
   const exact = [name, name.replace(prefix, '')].find((each) => Object.hasOwn(settings, each));
   if (exact) return exact;
   // Two edits turn a short name into an unrelated one, such as REDIS_URL into REDIS_USR.
   const limit = name.startsWith(prefix) || name.length > 12 ? 2 : 1;
-  const [nearest] = Object.keys(settings)
-    .filter((known) => Math.abs(known.length - name.length) <= limit && foreignLetters(name, known) <= limit)
-    .map((known) => ({ known, distance: editDistance(name, known) }))
-    .sort((one, next) => one.distance - next.distance);
-  return nearest && nearest.distance <= limit ? nearest.known : undefined;
+  // A prefix that the setting does not have is one more mistake.
+  return nearestWithin(name, limit) ?? nearestWithin(name.replace(prefix, ''), 1);
 };
 
 /**

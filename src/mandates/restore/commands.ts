@@ -2,7 +2,8 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { table } from '../../platform/cli/table.ts';
-import { requireReconciled } from '../../platform/journal/command-check.ts';
+import { detectRestore, requireReconciled } from '../../platform/journal/command-check.ts';
+import { messageOf } from '../../shared/errors.ts';
 import { confirmRecords, listUnconfirmed, type Unconfirmed } from './unconfirmed.ts';
 
 const tableOf = (records: readonly Unconfirmed[]): string =>
@@ -28,6 +29,22 @@ export const unconfirmedCommand = async (
     records,
     records.length > 0 ? tableOf(records) : 'No record is unconfirmed.',
   );
+};
+
+const restoreWarning = async (context: CliContext): Promise<string | undefined> => {
+  if (await detectRestore(context))
+    return 'the database is older than the object store, so this may lack revocations; see docs/runbooks/database-behind.md';
+  return (await listUnconfirmed(await context.postgres())).length > 0
+    ? 'a restore undid changes to some records, so this may lack revocations; see `lastro mandates unconfirmed`'
+    : undefined;
+};
+
+/** For commands that show stored records. They are not refused, because an operator needs them to repair a restore. */
+export const warnOfRestore = async (context: CliContext): Promise<void> => {
+  const warning = await restoreWarning(context).catch(
+    (error: unknown) => `cannot tell whether the database was restored: ${messageOf(error)}`,
+  );
+  if (warning) context.stderr.write(`warning: ${warning}\n`);
 };
 
 /** A CPF or CNPJ without its punctuation; any other key as it is. */

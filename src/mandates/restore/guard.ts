@@ -7,6 +7,7 @@ import {
 } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
+import { isAnyUnconfirmed } from './unconfirmed.ts';
 
 /** How long a process caches the fact that no record is unconfirmed, which saves a query per order. */
 export const guardDelayMs = 1_000;
@@ -41,10 +42,8 @@ export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source
     const answer = await answering;
     // Evidence is also read to show a past decision.
     if ((call.recorded && call.account?.flow !== 'assembly') || !(await anyExists())) return answer;
-    const { rowCount } = await db.query('SELECT FROM unconfirmed_mandates WHERE chave = ANY ($1) LIMIT 1', [
-      [...asked, ...documentsIn(answer.raw)].flatMap(withHeadOffice),
-    ]);
-    if (rowCount === 0) return answer;
+    const keys = [...asked, ...documentsIn(answer.raw)].flatMap(withHeadOffice);
+    if (!(await isAnyUnconfirmed(db, keys))) return answer;
     throw new PartnerUnavailable(
       partner,
       'rejected',

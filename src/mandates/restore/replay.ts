@@ -1,13 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { type Journal, subjectHashes, unpublishedEntries } from '../../platform/journal/journal.ts';
+import {
+  type Journal,
+  subjectHashes,
+  subjectPads,
+  unpublishedEntries,
+} from '../../platform/journal/journal.ts';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
-import { transaction } from '../../platform/postgres/pool.ts';
+import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { lockMandates } from '../store/records.ts';
 import { replayEndings } from './endings.ts';
 import { guardDelayMs } from './guard.ts';
-import { recheckOrdersOf } from './unconfirmed.ts';
+import { isSubject, recheckOrdersOf } from './unconfirmed.ts';
 
 /** A person is named by `subject`, the keyed hash of the CPF. `sha256` is null where no record was confirmed. */
 const recordsEntry = z.object({
@@ -21,13 +26,13 @@ const recordsEntry = z.object({
   ),
 });
 
-/** `key` is undefined for a person whom no restored mandate names. */
-type Change = { kind: string; key: string | undefined; sha256: string | null; at: string };
+/** `key` is the keyed hash for a person whom no restored mandate names. */
+type Change = { kind: string; key: string; sha256: string | null; at: string };
 
 const findPeople = async (journal: Journal): Promise<Map<string, string>> => {
   const hashesOf = await subjectHashes(journal);
   const { rows } = await journal.db.query<{ cpf: string }>(
-    'SELECT DISTINCT documento AS cpf FROM pessoas_mandato',
+    "SELECT documento AS cpf FROM pessoas_mandato UNION SELECT chave FROM unconfirmed_mandates WHERE tipo = 'people'",
   );
   return new Map(rows.flatMap(({ cpf }) => hashesOf(cpf).map((hash) => [hash, cpf])));
 };
@@ -45,8 +50,8 @@ const newestChanges = async (journal: Journal, backlog: Backlog): Promise<Change
   const people = changes.some(({ subject }) => subject) ? await findPeople(journal) : undefined;
   // A rotation gives a person another hash, so records are told apart by their keys where those are known.
   const newest = new Map<string, Change>();
-  for (const { subject = '', key = people?.get(subject), ...change } of changes)
-    newest.set(`${change.kind} ${key ?? subject}`, { ...change, key });
+  for (const { subject = '', key = people?.get(subject) ?? subject, ...change } of changes)
+    newest.set(`${change.kind} ${key}`, { ...change, key });
   return [...newest.values()];
 };
 
@@ -63,7 +68,7 @@ const compareSql = `
       LEFT JOIN mandatos m ON (m.tipo, m.chave) = (c.kind, c.key)
   ), held AS (
     INSERT INTO unconfirmed_mandates AS u (tipo, chave, hash_sha256, changed_at)
-    SELECT kind, key, sha256, at::timestamptz FROM change WHERE "isLost" AND key IS NOT NULL AND kind = ANY ($2)
+    SELECT kind, key, sha256, at::timestamptz FROM change WHERE "isLost" AND kind = ANY ($2)
     ON CONFLICT (chave, tipo) DO UPDATE SET hash_sha256 = excluded.hash_sha256, changed_at = excluded.changed_at
       WHERE u.changed_at < excluded.changed_at
   ), settled AS (
@@ -72,16 +77,21 @@ const compareSql = `
   )
   SELECT * FROM change WHERE "isLost"`;
 
+/** Lets the database recognise the people who are unconfirmed under their keyed hashes. */
+const storeSubjectKeys = async (tx: Tx, journal: Journal): Promise<void> => {
+  for (const { inner, outer } of await subjectPads(journal))
+    await tx.query('INSERT INTO lost_subject_keys VALUES ($1, $2) ON CONFLICT DO NOTHING', [inner, outer]);
+};
+
 const undoneOf = ({ kind, key, id, at, isStored }: Compared): Undone => {
   const what = `${isStored ? 'changed' : 'created'} (${kind})`;
-  const waits =
-    key && heldKinds.includes(kind)
-      ? '; its orders wait until it is entered again or confirmed'
-      : '; enter it again';
+  const waits = heldKinds.includes(kind)
+    ? '; its orders wait until it is entered again or confirmed'
+    : '; enter it again';
   return {
-    area: kind === 'areas' ? (key ?? null) : null,
+    area: kind === 'areas' ? key : null,
     kind: 'mandate',
-    id: kind === 'people' ? `person-${id ?? 'new'}` : (key ?? ''),
+    id: kind === 'people' ? `person-${id ?? 'new'}` : key,
     at,
     reapplied: false,
     text: `${what}${waits}`,
@@ -96,7 +106,9 @@ export const replayMandates = async (journal: Journal, backlog: Backlog): Promis
   const lost = await transaction(journal.db, async (tx) => {
     await lockMandates(tx);
     const changes = await newestChanges(journal, backlog);
-    return (await tx.query<Compared>(compareSql, [JSON.stringify(changes), heldKinds])).rows;
+    const { rows } = await tx.query<Compared>(compareSql, [JSON.stringify(changes), heldKinds]);
+    if (rows.some(isSubject)) await storeSubjectKeys(tx, journal);
+    return rows;
   });
   if (lost.length > 0) {
     // Wait for the guard's cache to expire. Until then a worker may assume that nothing is unconfirmed, and leave the

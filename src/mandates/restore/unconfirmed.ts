@@ -8,6 +8,7 @@ import { lockMandates } from '../store/records.ts';
 /** A record whose latest change a restore undid. */
 export type Unconfirmed = {
   readonly kind: string;
+  /** For a person whose CPF the restore lost too, its keyed hash. */
   readonly key: string;
   /** When the lost change was made. */
   readonly changedAt: Date;
@@ -23,17 +24,33 @@ type Row = Unconfirmed & { sha256: string | null; id: string | null };
 
 const withoutInternals = ({ sha256: _, id: __, ...record }: Row): Unconfirmed => record;
 
+type RecordKey = Pick<Unconfirmed, 'kind' | 'key'>;
+
+/** Whether the key is a person's keyed hash instead of a CPF. */
+export const isSubject = ({ kind, key }: RecordKey): boolean => kind === 'people' && key.length === 64;
+
+/** Whether a restore undid the latest change to one of these areas, companies or people. */
+export const isAnyUnconfirmed = async (db: Db, keys: readonly string[]): Promise<boolean> => {
+  const { rowCount } = await db.query(
+    'SELECT FROM unconfirmed_mandates WHERE chave IN (SELECT unnest(with_subjects($1))) LIMIT 1',
+    [keys],
+  );
+  return rowCount === 1;
+};
+
+const journalField = (record: RecordKey): string => {
+  if (record.kind !== 'people') return 'key';
+  return isSubject(record) ? 'subject' : 'cpf';
+};
+
 /** Lists the unconfirmed records, oldest change first. Orders that depend on them wait. */
 export const listUnconfirmed = async (db: Db): Promise<Unconfirmed[]> =>
   (await db.query<Row>(`${selectSql} ORDER BY changed_at, chave`)).rows.map(withoutInternals);
 
 /** Queues a recheck of the open orders of these companies and people, as any change to their records does. */
-export const recheckOrdersOf = async (
-  db: Db,
-  records: readonly { kind: string; key?: string | undefined }[],
-): Promise<void> => {
+export const recheckOrdersOf = async (db: Db, records: readonly RecordKey[]): Promise<void> => {
   const keys = records.flatMap(({ kind, key }) =>
-    key && (kind === 'companies' || kind === 'people') ? [key] : [],
+    (kind === 'companies' || kind === 'people') && !isSubject({ kind, key }) ? [key] : [],
   );
   await db.query('INSERT INTO mudancas_a_propagar (documento) SELECT unnest($1::text[])', [keys]);
 };
@@ -49,6 +66,7 @@ export const confirmRecords = (
 ): Promise<Unconfirmed[]> =>
   transaction(db, async (tx) => {
     await lockMandates(tx);
+    if (keys !== 'all') await tx.query('SELECT identify_lost_people($1)', [keys]);
     const { rows } = await tx.query<Row>(`${selectSql} WHERE $1::text[] IS NULL OR chave = ANY ($1)`, [
       keys === 'all' ? null : keys,
     ]);
@@ -65,7 +83,7 @@ export const confirmRecords = (
     await addJournalEntry(tx, 'desk.confirmed', {
       records: rows.map(({ kind, key, sha256 }) => ({
         kind,
-        [kind === 'people' ? 'cpf' : 'key']: key,
+        [journalField({ kind, key })]: key,
         sha256,
       })),
     });

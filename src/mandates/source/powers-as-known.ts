@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { CompanyPowers, PersonContact } from '../../partners/partners.ts';
 import { awaitsReconciliation } from '../../platform/journal/state.ts';
 import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
-import { listUnconfirmed } from '../restore/unconfirmed.ts';
+import { isAnyUnconfirmed } from '../restore/unconfirmed.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
 import { readContacts } from './people.ts';
 import { catalogInForce, storedPowers } from './stored-partners.ts';
@@ -33,12 +33,11 @@ export const readPowersAsKnown = async (
   const answer = await storedPowers({ db, clock: () => at }, { company, power }, read);
   if (!answer) return null;
   const documents = answer.value.representatives.flatMap((one) => (one.company ? [] : [one.document]));
-  const isRead = ({ key }: { key: string }): boolean => keys.has(key) || documents.includes(key);
   return {
     powers: answer.value,
     contacts: await readContacts(db, { documents, companies: [company] }, at),
     isBeforeRecord,
-    isUnconfirmed: (await awaitsReconciliation(db)) || (await listUnconfirmed(db)).some(isRead),
+    isUnconfirmed: (await awaitsReconciliation(db)) || (await isAnyUnconfirmed(db, [...keys, ...documents])),
   };
 };
 

@@ -9,6 +9,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
 import { noCompany } from '../changes/access.ts';
 import { documentOf } from '../model/schema.ts';
+import { isAnyUnconfirmed } from '../restore/unconfirmed.ts';
 import { overviewOf, readKeyNames } from '../view/company.ts';
 import { type Moment, momentOf, type Records, readRecordsAt } from '../view/reading.ts';
 import type { Reading } from '../view/schema.ts';
@@ -31,10 +32,7 @@ const requireConfirmed = async (db: Pool, { own, holdings }: Records): Promise<v
     headOfficeOf(content.cnpj),
     ...(content.people ?? []).map(documentOf),
   ]);
-  const { rowCount } = await db.query('SELECT FROM unconfirmed_mandates WHERE chave = ANY ($1) LIMIT 1', [
-    keys,
-  ]);
-  if (rowCount === 1)
+  if (await isAnyUnconfirmed(db, keys))
     throw new Problem(
       'conflict',
       'A restore undid a change to this mandate. Enter the change again or confirm the record; see `lastro mandates unconfirmed`.',

@@ -3,6 +3,7 @@ import { isTableName } from '../../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { writeOutputFile } from '../../platform/files/output-file.ts';
+import { requireReconciled } from '../../platform/journal/command-check.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { scoreBatch } from '../batch/score-batch.ts';
 import { openModelDeps } from '../dependencies.ts';
@@ -54,6 +55,7 @@ export const scoreCommand = async (
   // The windows of a later instant would lack the rows that have yet to arrive, and read as no arrears.
   if (at !== undefined && Date.parse(at) > Date.now())
     throw new ExpectedError(`--at: ${at} is in the future; omit it to score as of now`);
+  await requireReconciled(context, 'models');
   await withOpened(openModelDeps(context), async (deps) => {
     const number = named ?? (await currentRoles(deps.pool, name)).champion;
     if (number === undefined) throw new NoChampionError(name);

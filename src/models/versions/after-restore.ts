@@ -5,7 +5,7 @@ import type { Undone } from '../../platform/journal/undone.ts';
 import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { loadWithCutOff, storeCutOff } from './cut-off.ts';
-import { currentRoles, lockRoles, promote, roleHistory } from './roles.ts';
+import { championStacks, currentRoles, lockRoles, promote, roleHistory } from './roles.ts';
 import { listVersions, loadArtefact } from './versions.ts';
 
 type ReplayDeps = OutboxDeps & { readonly db: Pool; readonly clock: () => Date };
@@ -23,7 +23,7 @@ type Dated<Shape extends z.ZodType> = z.output<Shape> & { at: string };
 
 const change = { by: 'lastro', reason: 'reapplied after a restore' };
 
-/** Goes back to an older version if the lost history left the current one for it. Returns the champion. */
+/** Goes back to a former champion if the lost history left the current one for it. Returns the champion. */
 const replayRollback = async (
   deps: ReplayDeps,
   tx: Tx,
@@ -31,26 +31,33 @@ const replayRollback = async (
   later: readonly Dated<typeof championEntry>[],
 ): Promise<string | undefined> => {
   const versions = await listVersions(tx, model);
-  const current = (await roleHistory(tx, model)).find(({ role }) => role === 'champion');
-  const idOf = (number: number | undefined) => versions.find((each) => each.number === number)?.versionId;
+  const history = await roleHistory(tx, model);
+  const current = history.find(({ role }) => role === 'champion');
   if (!current) return undefined;
-  const target = later.findLast(
-    ({ number, versionId, at }) =>
-      number <= current.number && idOf(number) === versionId && new Date(at) > current.from,
+  const stack = (championStacks(history).at(-1) ?? []).flatMap((number) =>
+    versions.filter((each) => each.number === number),
   );
-  const version = versions.find(({ number }) => number === target?.number);
-  if (version) await promote(deps, tx, version, { ...change, at: deps.clock(), despiteObjections: true });
-  return idOf(version?.number ?? current.number);
+  const depthOf = (id: string | undefined): number =>
+    stack.findLastIndex(({ versionId }) => versionId === id);
+  const target = later.findLast(
+    ({ versionId, at }) => depthOf(versionId) >= 0 && new Date(at) > current.from,
+  );
+  // One step at a time, or the next rollback would lead back to the current champion.
+  const steps = target ? stack.slice(depthOf(target.versionId), -1).toReversed() : [];
+  for (const version of steps)
+    await promote(deps, tx, version, { ...change, at: deps.clock(), despiteObjections: true });
+  return (steps.at(-1) ?? stack.at(-1))?.versionId;
 };
 
 /**
  * Raises a cut-off to the lost one, unless it was set since: that of its version, or the champion's if the promotion of
- * its version was lost too. Returns whether the lost one applies now.
+ * its version was lost too and it was the last champion. Returns whether the lost one applies now.
  */
 const replayCutOff = async (
   { clock }: ReplayDeps,
   tx: Tx,
   { model, cutOff, declared, versionId, probability, at }: Dated<typeof cutOffEntry>,
+  lastChampionId: string | undefined,
 ): Promise<boolean> => {
   const { champion } = await currentRoles(tx, model);
   const champions = (await roleHistory(tx, model)).filter(({ role }) => role === 'champion');
@@ -59,7 +66,7 @@ const replayCutOff = async (
     (each) => each.versionId === versionId && champions.some(({ number }) => number === each.number),
   );
   const version = own ?? versions.find(({ number }) => number === champion);
-  if (!version) return false;
+  if (!version || (!own && versionId && versionId !== lastChampionId)) return false;
   const before = (await loadWithCutOff(tx, model, version.number)).approve.from;
   const later = await tx.query(
     'SELECT FROM model_cut_offs WHERE model = $1 AND changed_at > $2 AND coalesce(number, $3) = $3 AND reason <> $4',
@@ -99,7 +106,11 @@ export const replayModels = async (deps: ReplayDeps, backlog: Backlog): Promise<
       }
       const newest = new Map(cutOffs.get(model)?.map((each) => [each.versionId, each]));
       for (const cutOff of newest.values())
-        list(cutOff, await replayCutOff(deps, tx, cutOff), `cut-off set to ${cutOff.cutOff}`);
+        list(
+          cutOff,
+          await replayCutOff(deps, tx, cutOff, last?.versionId),
+          `cut-off set to ${cutOff.cutOff}`,
+        );
     });
   return undone;
 };

@@ -154,21 +154,25 @@ export class ObjectionsError extends ExpectedError {
 }
 
 /**
- * Returns the champion that a rollback of this version reinstates, or undefined if there is none. Champions form a
- * stack, and a return to the previous one removes the top, so no rollback leads to a version that was rolled back.
+ * The stack of champions after each assignment, oldest first. A return to the previous champion removes the top, so no
+ * rollback leads to a version that was rolled back.
  */
+export const championStacks = (history: readonly RoleAssignment[]): number[][] => {
+  const stack: number[] = [];
+  return history.toReversed().flatMap(({ role, number }) => {
+    if (role !== 'champion') return [];
+    if (stack.at(-2) === number) stack.pop();
+    else if (stack.at(-1) !== number) stack.push(number);
+    return [[...stack]];
+  });
+};
+
+/** Returns the champion that a rollback of this version reinstates, or undefined if there is none. */
 export const formerChampion = async (
   db: Db,
   model: string,
   number: number | undefined,
-): Promise<number | undefined> => {
-  const stack: number[] = [];
-  let former: number | undefined;
-  for (const each of (await roleHistory(db, model)).toReversed()) {
-    if (each.role !== 'champion') continue;
-    if (stack.at(-2) === each.number) stack.pop();
-    else if (stack.at(-1) !== each.number) stack.push(each.number);
-    if (each.number === number) former = stack.at(-2);
-  }
-  return former;
-};
+): Promise<number | undefined> =>
+  championStacks(await roleHistory(db, model))
+    .findLast((stack) => stack.at(-1) === number)
+    ?.at(-2);

@@ -10,10 +10,10 @@ export const detectRestore = async (context: CliContext): Promise<boolean> => {
 };
 
 /** For commands that vouch for what is on record. @throws ExpectedError if a restore awaits reconciliation */
-export const requireReconciled = async (context: CliContext): Promise<void> => {
+export const requireReconciled = async (context: CliContext, what = 'mandates'): Promise<void> => {
   if (await detectRestore(context))
     throw new ExpectedError(
-      'the database is older than the object store, so it may lack changes to mandates. Run `lastro database restored --reason TEXT` first; see docs/runbooks/database-behind.md',
+      `the database is older than the object store, so it may lack changes to ${what}. Run \`lastro database restored --reason TEXT\` first; see docs/runbooks/database-behind.md`,
       1,
     );
 };

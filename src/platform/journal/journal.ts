@@ -74,6 +74,14 @@ export const subjectHashes = async (journal: Journal): Promise<(document: string
   return (document) => hashers.map((hashOf) => hashOf(document));
 };
 
+/** The keys of `subjectHashes`, padded as in RFC 2104, so that PostgreSQL can compute the hashes with `sha256`. */
+export const subjectPads = async (journal: Journal): Promise<{ inner: Buffer; outer: Buffer }[]> =>
+  (await readingSecrets(journal)).map((secret) => {
+    const block = Buffer.concat([keyFor(secret, 'subject')], 64);
+    const padded = (pad: number): Buffer => Buffer.from(block.map((byte) => byte ^ pad));
+    return { inner: padded(0x36), outer: padded(0x5c) };
+  });
+
 const entrySql = `json_build_object(
   'at', to_char(created_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'), 'kind', kind, 'body', body)`;
 
