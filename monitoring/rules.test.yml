@@ -79,6 +79,26 @@ tests:
         exp_alerts:
           - exp_labels: { type: application, severity: critical }
             exp_annotations: { summary: '9,524% das requisições falham', runbook: docs/runbooks/requests-fail.md }
+  - name: probes do not hide that every order fails
+    interval: 15s
+    input_series:
+      - series: 'lastro_http_request_duration_seconds_count{route="/readyz",status="200"}'
+        values: '0+15x40'
+      - series: 'lastro_http_request_duration_seconds_count{route="/v1/orders",status="500"}'
+        values: '0+0.25x40'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: RequestsFail
+        exp_alerts:
+          - exp_labels: { type: application, severity: critical }
+            exp_annotations: { summary: '100% das requisições falham', runbook: docs/runbooks/requests-fail.md }
+  - name: a single failed request pages nobody
+    interval: 15s
+    input_series:
+      - series: 'lastro_http_request_duration_seconds_count{route="/v1/orders",status="503"}'
+        values: '1x24 2x20'
+    alert_rule_test:
+      - { eval_time: 9m, alertname: RequestsFail, exp_alerts: [] }
   - name: the last worker stops
     interval: 15s
     input_series:

@@ -143,10 +143,12 @@ groups:
           summary: 'O parceiro {{ $labels.partner }} recusa todas as chamadas'
           description: Credencial ou endereço errado. As ordens que precisam dele esperam até que alguém corrija.
           runbook: docs/runbooks/partner-rejects.md
+      # Probes are left out: on a quiet desk they outnumber the orders, and would hide that all of those fail.
       - alert: RequestsFail
         expr: |
-          sum(rate(lastro_http_request_duration_seconds_count{status=~"5.."}[5m]))
-            / sum(rate(lastro_http_request_duration_seconds_count[5m])) > 0.02
+          sum(rate(lastro_http_request_duration_seconds_count{status=~"5..",route!~"/livez|/readyz|/metrics"}[5m]))
+            / sum(rate(lastro_http_request_duration_seconds_count{route!~"/livez|/readyz|/metrics"}[5m])) > 0.02
+          and sum(increase(lastro_http_request_duration_seconds_count{status=~"5..",route!~"/livez|/readyz|/metrics"}[5m])) > 2.5
         for: 2m
         labels: { type: application, severity: critical }
         annotations:

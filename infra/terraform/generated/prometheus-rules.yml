@@ -143,8 +143,9 @@ groups:
           runbook: docs/runbooks/partner-rejects.md
       - alert: RequestsFail
         expr: |
-          sum(rate(lastro_http_request_duration_seconds_count{status=~"5.."}[5m]))
-            / sum(rate(lastro_http_request_duration_seconds_count[5m])) > 0.02
+          sum(rate(lastro_http_request_duration_seconds_count{status=~"5..",route!~"/livez|/readyz|/metrics"}[5m]))
+            / sum(rate(lastro_http_request_duration_seconds_count{route!~"/livez|/readyz|/metrics"}[5m])) > 0.02
+          and sum(increase(lastro_http_request_duration_seconds_count{status=~"5..",route!~"/livez|/readyz|/metrics"}[5m])) > 2.5
         for: 2m
         labels: { type: application, severity: critical }
         annotations:
