@@ -262,4 +262,6 @@ test('exports critical alerts as a metric and queues retraining if monitoring fo
     `SELECT data -> 'input' AS input FROM pgboss.job WHERE name = 'model_train'`,
   );
   expect(rows).toEqual([{ input: { model, reason: 'Real abaixo' } }]);
+  await desk.db.query(`UPDATE model_reports SET number = 2 WHERE model = $1`, [model]);
+  expect(await metrics.metrics(), 'the report of another version').not.toContain('model="giro"');
 });

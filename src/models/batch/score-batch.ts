@@ -172,6 +172,32 @@ const readRows = async (
     : { ...rows, snapshots };
 };
 
+/**
+ * The source with blank text as null in its numeric variables, as in a request.
+ * @throws ExpectedError such a variable has other text that is no number
+ */
+const readNumbers = async (
+  { session }: TrainDeps,
+  { card }: Artefact,
+  { relation, columns }: QueryResult,
+): Promise<string> => {
+  const read: string[] = [];
+  for (const { variable, kind } of card.characteristics) {
+    if (kind !== 'number' || columns.get(variable) !== 'VARCHAR') continue;
+    const text = `nullif(trim(${quoteName(variable)}), '')`;
+    const [row] = await allRows(
+      session.connection,
+      `SELECT count(${text}) - count(TRY_CAST(${text} AS DOUBLE)) AS erradas FROM ${relation}`,
+    );
+    if (Number(row?.['erradas']) > 0)
+      throw new ExpectedError(
+        `--from: expected ${variable} to be a number, found other text in ${row?.['erradas']} rows. Correct or exclude them.`,
+      );
+    read.push(`${text} AS ${quoteName(variable)}`);
+  }
+  return read.length === 0 ? relation : `(SELECT * REPLACE (${read.join(', ')}) FROM ${relation})`;
+};
+
 const gatherRows = async (
   deps: TrainDeps,
   artefact: Artefact,
@@ -190,7 +216,7 @@ const gatherRows = async (
   values.push(`${artefact.customer === undefined ? 'false' : lacksKey} AS ${lacksKey}`);
   const { connection } = deps.session;
   await connection.run(
-    `CREATE OR REPLACE TABLE ${people} AS SELECT ${quoteName(key)}::VARCHAR AS _chave, ${values.join(', ')} FROM ${source.relation}`,
+    `CREATE OR REPLACE TABLE ${people} AS SELECT ${quoteName(key)}::VARCHAR AS _chave, ${values.join(', ')} FROM ${await readNumbers(deps, artefact, source)}`,
   );
   const [keys] = await allRows(
     connection,

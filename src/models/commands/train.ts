@@ -6,6 +6,7 @@ import { modelNamed } from '../definition/registry.ts';
 import { openModelDeps } from '../dependencies.ts';
 import { monitorModel } from '../monitoring/monitor.ts';
 import { reproduceVersion, trainModel } from '../training/train.ts';
+import { NoChampionError } from '../versions/changes.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion } from '../versions/versions.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
@@ -14,6 +15,11 @@ import { showVersion } from './show.ts';
 const requireDay = (text: string | undefined): void => {
   if (text !== undefined && !z.iso.date().safeParse(text).success)
     throw new ExpectedError(`--as-of: expected a day such as 2026-12-01, found ${JSON.stringify(text)}`);
+  // UTC's day is never behind São Paulo's, so today is accepted in either.
+  if (text !== undefined && text > new Date().toISOString().slice(0, 10))
+    throw new ExpectedError(
+      `--as-of: ${text} is in the future, so contracts that have not matured would count as good; omit it to use today`,
+    );
 };
 
 export type TrainCommandOptions = { asOf?: string; reason: string; json?: boolean };
@@ -62,6 +68,7 @@ export const monitorCommand = async (
     const watch = await monitorModel(deps, model, { asOf, signal: context.signal });
     if (!watch) {
       await writeOutput(context, json, null, `${name}: there is no champion to monitor`);
+      if (check) throw new NoChampionError(name);
       return;
     }
     const { alerts, measured } = watch.report;

@@ -9,7 +9,14 @@ import {
   readQuery,
 } from '../training/queries.ts';
 import { type Features, featureNames } from './declaration.ts';
-import { type FeatureSource, instantSql, joinFeatures, requireTypes, sourceSql } from './join-sql.ts';
+import {
+  type FeatureSource,
+  instantSql,
+  joinFeatures,
+  requireTypes,
+  sourceSql,
+  withEventTimes,
+} from './join-sql.ts';
 import { isValidKeySql, keySql } from './key-sql.ts';
 
 /** Decisions show features to the model's area, so they are read with that area's rights. The key only finds rows. */
@@ -29,7 +36,7 @@ export const readSource = async (
 ): Promise<FeatureSource> => {
   const source = { features, ...(await readQuery(deps, query, options)) };
   requireTypes(source);
-  return source;
+  return withEventTimes(source);
 };
 
 export type FeatureUse = {

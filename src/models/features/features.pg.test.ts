@@ -11,6 +11,7 @@ import { silentLog } from '../../platform/log.ts';
 import { decideApplication } from '../decisions/decisions.ts';
 import { defineModel } from '../definition/define.ts';
 import { openLakeReading } from '../dependencies.ts';
+import { readPairing } from '../gate/comparisons.ts';
 import { gatherPeople } from '../training/people.ts';
 import { scoresOf } from '../training/scores.ts';
 import { loadArtefact } from '../versions/versions.ts';
@@ -283,7 +284,7 @@ test('the gate objects to a feature that matches no row or reads a protected col
     ...model,
     name: 'falho',
     features: [
-      { ...events, values: { atrasos: { aggregate: 'count', days: 7, where: { tipo: 'ATRASO' } } } },
+      { ...events, values: { atrasos: { aggregate: 'count', days: 7, where: { tipo: 'mora' } } } },
       {
         table: 'c.cadastro',
         key: 'cpf',
@@ -301,6 +302,77 @@ test('the gate objects to a feature that matches no row or reads a protected col
   expect(await readFile(file, 'utf8')).toMatch(
     /tem o mesmo valor.*Último valor de sexo.*c\.cadastro.*desde/s,
   );
+});
+
+test('rows count whatever their spelling or missing event time, a CNPJ is no CPF, and ties do not depend on other values', async () => {
+  const row = { cpf: '000.000.001-91', em: '2025-01-20', ref: '2025-01-19', tipo: 'atraso', a: 9, b: 1 };
+  const rows = [row, { ...row, tipo: 'Atráso', a: 1, b: 5 }, { ...row, ref: '', em: '2025-01-18' }];
+  await desk.load(
+    'c.misto',
+    csvOf([...rows, { ...row, cpf: '00.000.000/0001-91' }]),
+    '--readers',
+    'areas:CRD01',
+  );
+  const valuesWith = async (others) => {
+    const atrasos = { aggregate: 'count', days: 30, where: { tipo: 'atraso' } };
+    const values = { ...others, nota: { latest: 'b' }, atrasos };
+    const features = [{ ...bureau, table: 'c.misto', knownAt: 'em', eventAt: 'ref', values }];
+    const { card } = await loadArtefact(desk.db, 'pf', 1);
+    return (await lookup.valuesOf({ area: 'CRD01', card, features }, '00000000191', new Date(instants[0])))
+      .values;
+  };
+  expect(await valuesWith({})).toEqual({ nota: 5, atrasos: 3 });
+  expect(await valuesWith({ dropped: { latest: 'a' } })).toEqual({ nota: 5, atrasos: 3 });
+});
+
+test('a champion is monitored and compared by its own features after they are redefined', async () => {
+  const define = (features) => desk.define({ ...model, name: 'mudado', features });
+  const monitor = (...flags) => desk.model('monitor', 'mudado', '--as-of', '2025-06-30', ...flags);
+  await define(model.features);
+  await desk.model('train', 'mudado');
+  await expect(monitor('--check')).rejects.toThrow('has no champion');
+  await desk.model('promote', 'mudado', '1', '--reason', 'first', '--despite-objections');
+  const before = await monitor();
+  await define([{ ...bureau, maxAgeDays: 1 }, events]);
+  expect((await monitor()).report.figures).toEqual(before.report.figures);
+  await desk.model('train', 'mudado');
+  const { ranking } = await readPairing(desk.db, 'mudado', 1, 2);
+  expect(ranking.auc[0]).toBeGreaterThan(ranking.auc[1] + 0.05);
+  await expect(desk.model('train', 'mudado', '--as-of', '2999-01-01')).rejects.toThrow('is in the future');
+});
+
+test('a protected code is compared by value, even if most applicants share the highest', async () => {
+  await trainingRows({
+    ...model,
+    applications: model.applications.replace('cpf,', 'cpf, CASE WHEN id % 10 = 0 THEN 1 ELSE 2 END AS sexo,'),
+    variables: { ...model.variables, sexo: { ...variable, protected: true } },
+  });
+  expect(await allRows(deps.session.connection, 'SELECT DISTINCT sexo FROM pessoas ORDER BY 1')).toEqual([
+    { sexo: '1' },
+    { sexo: '2' },
+  ]);
+});
+
+test('a batch reads blank text as a missing number, and refuses other text', async () => {
+  await desk.define({
+    ...model,
+    name: 'texto',
+    applications: model.applications.replace('cpf,', 'cpf, id % 7 + 3 * mau::INT AS renda,'),
+    variables: { renda: variable },
+  });
+  await desk.model('train', 'texto');
+  const score = (text) =>
+    desk.model(
+      'score',
+      'texto',
+      '1',
+      '--from',
+      `SELECT 1 AS proposta_id, '${text}' AS renda`,
+      '--table',
+      'c.textos',
+    );
+  expect(await score(' ')).toMatchObject({ referred: 1 });
+  await expect(score('n/d')).rejects.toThrow('expected renda to be a number');
 });
 
 describe('personal data', () => {

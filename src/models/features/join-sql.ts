@@ -62,6 +62,18 @@ export const requireTypes = ({ features, columns }: FeatureSource): void => {
 export const instantSql = (column: string, type: string): string =>
   type === withZone ? column : `(CAST(${column} AS TIMESTAMP) AT TIME ZONE ${zone})`;
 
+/** A source in which a row without `eventAt` describes the time at which it became known. */
+export const withEventTimes = (source: FeatureSource): FeatureSource => {
+  const { features, relation, columns } = source;
+  if (features.eventAt === undefined) return source;
+  const [type, known] = [columns.get('_evento'), instantSql('_conhecido', columns.get('_conhecido') ?? '')];
+  const fallback = type === withZone ? known : `CAST(${known} AT TIME ZONE ${zone} AS ${type})`;
+  return {
+    ...source,
+    relation: `(SELECT * REPLACE (coalesce(_evento, ${fallback}) AS _evento) FROM ${relation})`,
+  };
+};
+
 /** Conditions on a row's times. The instant is converted to each column's type, so that no row needs a conversion. */
 const timeConditions = ({ columns }: FeatureSource, instant: string, bound: (sql: string) => string) => {
   const local = `(${instant} AT TIME ZONE ${zone})`;
@@ -85,13 +97,12 @@ const aggregateSql = (
   { columns }: FeatureSource,
   inWindow: string,
 ): string => {
-  const conditions = Object.entries(where).map(
-    ([name, values]) =>
-      `${quoteName(name)} IN (${[values]
-        .flat()
-        .map((each) => (typeof each === 'string' ? quoteText(each) : each))
-        .join(', ')})`,
-  );
+  const conditions = Object.entries(where).map(([name, values]) => {
+    const read = (sql: string): string =>
+      columns.get(name) === 'VARCHAR' ? `lower(strip_accents(trim(${sql})))` : sql;
+    const listed = [values].flat().map((each) => (typeof each === 'string' ? read(quoteText(each)) : each));
+    return `${read(quoteName(name))} IN (${listed.join(', ')})`;
+  });
   const filter = `FILTER (${[inWindow, ...conditions].join(' AND ')})`;
   if (column === undefined) return `count(*) ${filter}`;
   const name = quoteName(column);
@@ -108,19 +119,13 @@ const valuesSql = (
   fixed: (sql: string) => string,
 ): string[] => {
   const { values, maxAgeDays: tableAge } = source.features;
-  // All latest values come from one row. Rows with equal times are ordered by their values, so the choice is repeatable.
-  const fields = [
-    '_evento',
-    '_conhecido',
-    ...new Set(Object.values(values).flatMap(({ latest }) => latest ?? [])),
-  ];
-  const latestRow = `max(struct_pack(${fields.map(quoteName).join(', ')}))`;
+  // Equal times are decided by each column alone, because a version computes fewer values than its training did.
+  const latestOf = (column: string): string =>
+    `(max(struct_pack(_evento, _conhecido, ${quoteName(column)}))).${quoteName(column)}`;
   return Object.entries(values).map(([name, value]) => {
     const { latest, days = 0, maxAgeDays = tableAge } = value;
     const sql =
-      latest === undefined
-        ? aggregateSql(value, source, `_evento >= ${since(days)}`)
-        : `(${latestRow}).${quoteName(latest)}`;
+      latest === undefined ? aggregateSql(value, source, `_evento >= ${since(days)}`) : latestOf(latest);
     const fresh =
       maxAgeDays === undefined
         ? sql

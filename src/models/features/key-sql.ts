@@ -13,7 +13,9 @@ export const keySql = (sql: string, { keyType = 'cpf' }: Keyed): string => {
   if (keyType === 'cnpj') return `nullif(ltrim(upper(${plain}), '0'), '')`;
   // The usual spellings are read without the regular expression, which costs more than the scan.
   const usual = `CASE WHEN contains(${text}, '.') THEN replace(replace(${text}, '.', ''), '-', '') ELSE ${text} END`;
-  return `coalesce(TRY_CAST(${usual} AS BIGINT), TRY_CAST(${plain} AS BIGINT))`;
+  // Without its punctuation, a CNPJ with leading zeros can equal somebody's CPF.
+  const isCnpj = `regexp_matches(${text}, '/[0-9]{4}')`;
+  return `coalesce(TRY_CAST(${usual} AS BIGINT), CASE WHEN NOT ${isCnpj} THEN TRY_CAST(${plain} AS BIGINT) END)`;
 };
 
 const checkDigitSql = (length: number, term: (fromRight: number) => string): string =>

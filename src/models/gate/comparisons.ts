@@ -1,4 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { asRival } from '../features/rivals.ts';
 import { type Comparison, compareScores } from '../scorecard/compare.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { type Backtest, backtest, comparisonCells } from '../training/evaluation.ts';
@@ -68,11 +69,11 @@ export const compareStored = async (
   const { model } = later;
   const { declaration, moment } = await readProvenance(deps.pool, later);
   const [before, after] = [
-    await loadArtefact(deps.pool, model, earlier.number),
+    asRival(await loadArtefact(deps.pool, model, earlier.number), declaration),
     await loadArtefact(deps.pool, model, later.number),
   ];
   await gatherPeople(deps, declaration, moment, {
-    rivals: [before.card],
+    rivals: [before],
     algorithm: after.algorithm ?? 1,
     signal,
   });

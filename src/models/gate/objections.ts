@@ -1,11 +1,12 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import { redefinedFeatures } from '../features/rivals.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import { readValidation, type Validation } from '../training/validation.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { roleHistory } from '../versions/roles.ts';
-import { readProvenance, type Version } from '../versions/versions.ts';
+import { loadArtefact, readProvenance, type Version } from '../versions/versions.ts';
 import { type Pairing, readPairing } from './comparisons.ts';
 import { fairnessObjections } from './fairness.ts';
 import { gate } from './gate.ts';
@@ -58,15 +59,18 @@ export const judge = async (db: Db, version: Version): Promise<Verdict> => {
   const current = champions.find(({ to }) => to === null)?.number;
   const champion = current === number ? undefined : current;
   const pairing = champion === undefined ? undefined : await readPairing(db, model, champion, number);
+  const { declaration } = await readProvenance(db, version);
   const objections = objectionsTo({
     artefact: await loadWithCutOff(db, model, number),
-    declaration: (await readProvenance(db, version)).declaration,
+    declaration,
     evaluation,
     validation: await readValidation(db, version),
     pairing,
   });
   if (champion === undefined || pairing) return { objections, champion, pairing, lacksComparison: false };
-  const lacksComparison = champions.find(({ from }) => from <= trainedAt)?.number !== champion;
+  const lacksComparison =
+    champions.find(({ from }) => from <= trainedAt)?.number !== champion ||
+    redefinedFeatures(await loadArtefact(db, model, champion), declaration).length > 0;
   const compared = lacksComparison
     ? [
         `it has not been compared with the champion, version ${champion}; \`lastro model report ${model} ${number}\` compares them`,

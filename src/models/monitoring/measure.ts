@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
+import { asRival, withFeaturesOf } from '../features/rivals.ts';
 import { bandsOfCells, compareScores } from '../scorecard/compare.ts';
 import { ks, peopleOf, sum, totalOf } from '../scorecard/counts.ts';
 import type { Artefact } from '../training/artefact.ts';
@@ -116,9 +117,10 @@ export const measure = async (
   signal?: AbortSignal,
 ): Promise<{ report: Report; scores: Scores }> => {
   const { artefact } = champion;
-  const rivals = [artefact.card, ...(challenger ? [challenger.card] : [])];
-  await gatherCurrent(deps, { declaration, moment }, trained, {
-    rivals,
+  const features = withFeaturesOf(declaration.features ?? [], artefact);
+  const rival = challenger && asRival(challenger, { features });
+  await gatherCurrent(deps, { declaration: { ...declaration, features }, moment }, trained, {
+    rivals: rival ? [artefact, rival] : [artefact],
     algorithm: artefact.algorithm ?? 1,
     signal,
   });
@@ -142,7 +144,7 @@ export const measure = async (
     champion,
     `(FROM ${people} WHERE _mes > ${dateSql(asOf)} - INTERVAL 3 MONTH)`,
   );
-  const comparison = challenger ? await compareVersions(deps, artefact, challenger) : null;
+  const comparison = rival ? await compareVersions(deps, artefact, rival) : null;
   const alerts = [...alertsOf(figures, drift), ...portfolioAlerts(figures, asOf)];
   return { scores, report: { asOf, alerts, figures, drift, groups, comparison } };
 };

@@ -1,4 +1,5 @@
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
+import { currentReports } from './current-reports.ts';
 
 /**
  * Registers the gauges that alert rules use: critical model alerts, and decision reviews that are nearly due
@@ -13,7 +14,7 @@ export const openModelMetrics = (deps: GaugeDeps): void => {
       labelNames: ['model'],
     },
     `SELECT model, jsonb_array_length(jsonb_path_query_array(report, '$.alerts[*] ? (@.severity == "critical")')) AS value
-     FROM model_reports`,
+     FROM ${currentReports} w`,
   );
   queriedGauge(
     deps,

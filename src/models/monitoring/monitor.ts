@@ -11,6 +11,7 @@ import { loadWithCutOff } from '../versions/cut-off.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion, listVersions, readProvenance } from '../versions/versions.ts';
 import { retrainReason } from './alerts.ts';
+import { currentReports } from './current-reports.ts';
 import { measureLive } from './live.ts';
 import { liveAlerts } from './live-alerts.ts';
 import { measure } from './measure.ts';
@@ -27,10 +28,6 @@ export type MonitoringResult = {
   /** The reason to train a new version, or null if there is none. */
   readonly retrain: string | null;
 };
-
-/** The reports as a SQL relation, without those that measured a champion which has since been replaced. */
-export const currentReports = `(SELECT * FROM model_reports m WHERE NOT EXISTS (
-  SELECT FROM model_roles r WHERE r.model = m.model AND role = 'champion' AND upper_inf(during) AND r.number <> m.number))`;
 
 /** The last result for the current champion; undefined if it has not been measured. */
 export const readMonitoringResult = async (db: Db, model: string): Promise<MonitoringResult | undefined> => {

@@ -21,9 +21,10 @@ import {
 import { addFeatures } from '../features/add-features.ts';
 import { featureNames } from '../features/declaration.ts';
 import { sourceSql } from '../features/join-sql.ts';
+import { rivalFeatures } from '../features/rivals.ts';
 import { type Algorithm, currentAlgorithm } from '../scorecard/algorithm.ts';
 import { doubleSql, valueSql } from '../scorecard/score-sql.ts';
-import type { Scorecard } from '../scorecard/scorecard.ts';
+import type { Artefact } from './artefact.ts';
 import { outcomeSql } from './outcome.ts';
 import {
   type Columns,
@@ -193,8 +194,11 @@ const readSources = async (
   ];
 };
 
+/** A number with at most this many values is a code. Quartiles would merge a minority with its neighbour. */
+const maxCodes = 10;
+
 /**
- * Returns SQL that groups a protected number, such as an age, into ranges: its `bins`, or else its quartiles.
+ * Returns SQL that groups a protected number: by its `bins`, or else by value if it is a code and by quartile if not.
  */
 const rangeSql = async (
   { connection }: DuckSession,
@@ -206,8 +210,10 @@ const rangeSql = async (
     ? []
     : await allRows(
         connection,
-        `SELECT quantile_disc(${value}, [0.25, 0.5, 0.75]) AS limites FROM ${relation}`,
+        `SELECT quantile_disc(${value}, [0.25, 0.5, 0.75]) AS limites, count(DISTINCT ${value}) AS valores FROM ${relation}`,
       );
+  if (row && Number(row['valores']) <= maxCodes)
+    return `CASE WHEN ${value} IS NOT NULL THEN ${valueSql(name, 'category')} END`;
   const edges = [...new Set(((bins ?? row?.['limites'] ?? [0]) as unknown[]).map(Number))];
   const ranges = edges.map((edge) => `WHEN ${value} <= ${doubleSql(edge)} THEN '≤ ${edge}'`);
   return `CASE ${ranges.join(' ')} WHEN ${value} IS NOT NULL THEN '> ${edges.at(-1)}' END`;
@@ -234,8 +240,8 @@ const inLocalTime = async (
 type GatherOptions = {
   /** The training algorithm. Those before 3 use UTC days instead of São Paulo's. */
   readonly algorithm?: Algorithm | undefined;
-  /** Cards of other versions that will score these applicants. They may read variables that the definition has dropped. */
-  readonly rivals?: readonly Scorecard[] | undefined;
+  /** Other versions that will score these applicants, from `asRival`. They may read variables that the definition has dropped. */
+  readonly rivals?: readonly Artefact[] | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
@@ -253,7 +259,12 @@ export const gatherPeople = async (
   { rivals = [], algorithm = currentAlgorithm, signal }: GatherOptions = {},
 ): Promise<void> => {
   const { session } = deps;
-  let [applicationRows, contractRows] = await readSources(deps, declaration, { snapshots, signal });
+  const features = [...(declaration.features ?? []), ...rivals.flatMap(rivalFeatures)];
+  let [applicationRows, contractRows] = await readSources(
+    deps,
+    { ...declaration, features },
+    { snapshots, signal },
+  );
   if (algorithm > 2)
     [applicationRows, contractRows] = [
       await inLocalTime(session, applicationRows),
@@ -268,7 +279,7 @@ export const gatherPeople = async (
   for (const each of protectedOf(declaration))
     if (each.kind === 'number')
       values.set(each.name, await rangeSql(session, applicationRows.relation, each));
-  for (const { variable, kind } of rivals.flatMap(({ characteristics }) => characteristics)) {
+  for (const { variable, kind } of rivals.flatMap(({ card }) => card.characteristics)) {
     if (!applicationRows.columns.has(variable))
       throw new ExpectedError(
         `applications: the champion or challenger reads ${variable}. Keep the column until that version is replaced; if the data are gone, select \`NULL AS ${variable}\`.`,

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { createTag } from '../../lake/lake.ts';
+import { ExpectedError } from '../../platform/cli/errors.ts';
 import { runOrigin, runUnderLease } from '../../platform/jobs/runs.ts';
 import { assertFence } from '../../platform/ledger/leases.ts';
 import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
@@ -9,6 +10,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { notifyArea } from '../events.ts';
+import { asRival } from '../features/rivals.ts';
 import { type Pairing, pairVersions, storePairing } from '../gate/comparisons.ts';
 import { judge, objectionsTo } from '../gate/objections.ts';
 import { needsTwoPeople } from '../versions/approvals.ts';
@@ -61,13 +63,20 @@ const compareWithOthers = async (
     );
   const pairings = new Map<number, Pairing>();
   for (const { number } of (await listVersions(pool, model)).slice(0, recentVersions)) {
-    const other = await loadArtefact(pool, model, number);
+    const other = asRival(await loadArtefact(pool, model, number), declaration);
     if (number !== champion && !other.onnx && isGathered(other))
       pairings.set(number, await pairVersions(deps, other, artefact));
   }
   if (champion === undefined) return pairings;
-  const other = await loadArtefact(pool, model, champion);
-  if (!isGathered(other)) await gatherPeople(deps, declaration, moment, { rivals: [other.card] });
+  const stored = await loadArtefact(pool, model, champion);
+  const other = asRival(stored, declaration);
+  try {
+    if (!isGathered(other)) await gatherPeople(deps, declaration, moment, { rivals: [other] });
+  } catch (error) {
+    // A champion whose feature table is gone must stay replaceable. The gate objects to the missing comparison.
+    if (other === stored || !(error instanceof ExpectedError)) throw error;
+    return pairings;
+  }
   return pairings.set(champion, await pairVersions(deps, other, artefact));
 };
 

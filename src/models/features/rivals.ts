@@ -1,0 +1,57 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Artefact } from '../training/artefact.ts';
+import { type Features, featureNames, featuresFor } from './declaration.ts';
+
+type Defining = { readonly features?: readonly Features[] | undefined };
+
+/** The features of a version that another definition computes differently under the same name. */
+export const redefinedFeatures = (
+  { features = [] }: Defining,
+  { features: others = [] }: Defining,
+): string[] =>
+  featureNames(features).filter(
+    (name) =>
+      featureNames(others).includes(name) &&
+      !isDeepStrictEqual(featuresFor(features, [name]), featuresFor(others, [name])),
+  );
+
+/** The features of a definition, with those that a version defines differently replaced by the version's own. */
+export const withFeaturesOf = (declared: readonly Features[], version: Defining): Features[] => {
+  const own = redefinedFeatures(version, { features: declared });
+  const kept = featureNames(declared).filter((name) => !own.includes(name));
+  return [...featuresFor(declared, kept), ...featuresFor(version.features ?? [], own)];
+};
+
+/** Starts the name of a rival's own feature. No declared name has a space. */
+const prefix = 'rival ';
+
+/** The features that `asRival` renamed. */
+export const rivalFeatures = ({ features = [] }: Defining): Features[] =>
+  featuresFor(
+    features,
+    featureNames(features).filter((name) => name.startsWith(prefix)),
+  );
+
+/**
+ * A version to be scored beside another definition. The features that the two define differently are renamed, so that
+ * each is judged on the values that it would decide by.
+ */
+export const asRival = (version: Artefact, beside: Defining): Artefact => {
+  const redefined = redefinedFeatures(version, beside);
+  if (redefined.length === 0) return version;
+  const { card, onnx, features = [] } = version;
+  const rename = (name: string): string => (redefined.includes(name) ? prefix + name : name);
+  const renamed = <Item extends { readonly variable: string }>(item: Item): Item => ({
+    ...item,
+    variable: rename(item.variable),
+  });
+  return {
+    ...version,
+    card: { ...card, characteristics: card.characteristics.map(renamed) },
+    features: features.map((each) => ({
+      ...each,
+      values: Object.fromEntries(Object.entries(each.values).map(([name, value]) => [rename(name), value])),
+    })),
+    ...(onnx && { onnx: { ...onnx, inputs: onnx.inputs.map(renamed) } }),
+  };
+};
