@@ -4,16 +4,19 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
 import { csvOf, seeded } from '../../../test/models/applicants.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
+import { runCommand } from '../../../test/services/command-line.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
 import { silentLog } from '../../platform/log.ts';
+import { register } from '../cli.ts';
 import { decideApplication } from '../decisions/decisions.ts';
 import { defineModel } from '../definition/define.ts';
 import { openLakeReading } from '../dependencies.ts';
 import { readPairing } from '../gate/comparisons.ts';
 import { gatherPeople } from '../training/people.ts';
 import { scoresOf } from '../training/scores.ts';
+import { readValidation } from '../training/validation.ts';
 import { loadArtefact } from '../versions/versions.ts';
 import { defineFeatures } from './declaration.ts';
 import { openFeatureLookup } from './lookup.ts';
@@ -351,6 +354,20 @@ test('a protected code is compared by value, even if most applicants share the h
     { sexo: '1' },
     { sexo: '2' },
   ]);
+});
+
+test('spellings of a group are one segment, and a cut-off that is unfair to it gets a warning', async () => {
+  const grupo = `CASE WHEN NOT mau THEN 'Sul' WHEN id % 2 = 0 THEN 'Norte' ELSE 'norte ' END AS regiao`;
+  const applications = model.applications.replace('cpf,', `cpf, ${grupo},`);
+  await desk.define({ ...model, name: 'grupos', applications, groups: ['regiao'] });
+  await desk.model('train', 'grupos');
+  const { groups } = await readValidation(desk.db, { model: 'grupos', number: 1 });
+  expect(groups[0].segments.map(({ name }) => name)).toEqual(['Norte', 'Sul']);
+  await desk.model('promote', 'grupos', '1', '--reason', 'first', '--despite-objections');
+  const { stderr } = await runCommand(register, ['model', 'cut-off', 'grupos', '15%', '--reason', 'x'], {
+    pool: desk.db,
+  });
+  expect(stderr).toContain('applicants whose regiao is Norte are approved');
 });
 
 test('a batch reads blank text as a missing number, and refuses other text', async () => {

@@ -1,6 +1,7 @@
 // The one definition of a feature's value. Training, batch scoring and single decisions all run this SQL.
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { foldSql } from '../scorecard/spelling.ts';
 import { type Features, type FeatureValue, valueColumns } from './declaration.ts';
 import { keySql } from './key-sql.ts';
 
@@ -98,8 +99,7 @@ const aggregateSql = (
   inWindow: string,
 ): string => {
   const conditions = Object.entries(where).map(([name, values]) => {
-    const read = (sql: string): string =>
-      columns.get(name) === 'VARCHAR' ? `lower(strip_accents(trim(${sql})))` : sql;
+    const read = (sql: string): string => (columns.get(name) === 'VARCHAR' ? foldSql(sql) : sql);
     const listed = [values].flat().map((each) => (typeof each === 'string' ? read(quoteText(each)) : each));
     return `${read(quoteName(name))} IN (${listed.join(', ')})`;
   });

@@ -7,6 +7,9 @@ import { type Characteristic, namedCategories, type Person, pointsOf, type Score
 export const fold = (text: string): string =>
   cleanText(text).normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().replaceAll(/\s+/g, ' ').trim();
 
+/** SQL for a text without case, accents and padding. */
+export const foldSql = (text: string): string => `lower(strip_accents(trim(${text})))`;
+
 /** Also without word separators and the zeros around a whole number. Too loose for merging what training saw. */
 const looseKey = (text: string): string =>
   fold(text)

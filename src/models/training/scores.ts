@@ -40,7 +40,7 @@ export const scoresOf = async (
       isFresh: until ? `(_retida OR _mes > ${dateSql(until)})` : '_retida',
     };
   const score = await scorePeopleBy(onnx);
-  const name = `pontos ${createHash('sha256').update(onnx.file).digest('hex')}`;
+  const name = `pontos ${createHash('sha256').update(onnx.file).update(JSON.stringify(onnx.inputs)).digest('hex')}`;
   const table = quoteName(name);
   const columns = onnx.inputs.map(({ variable }) => quoteName(variable)).join(', ');
   await connection.run(`CREATE OR REPLACE TABLE ${table} (chave VARCHAR, pontos INTEGER)`);

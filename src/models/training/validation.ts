@@ -2,6 +2,7 @@ import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import type { ScoredBand } from '../scorecard/counts.ts';
+import { foldSql } from '../scorecard/spelling.ts';
 import { type PeopleDeps, people, undatedMonth } from './people.ts';
 import type { Scores } from './scores.ts';
 
@@ -29,6 +30,7 @@ const segmentsBy = async (
   { session }: PeopleDeps,
   key: string,
   { score, isFresh }: Scores,
+  relation = people,
 ): Promise<Segment[]> => {
   const rows = await allRows(
     session.connection,
@@ -36,7 +38,7 @@ const segmentsBy = async (
        coalesce(sum(_peso) FILTER (${isFresh} AND _resultado = 'bom'), 0)::BIGINT AS good,
        coalesce(sum(_peso) FILTER (${isFresh} AND _resultado = 'mau'), 0)::BIGINT AS bad,
        coalesce(sum(_peso * _peso) FILTER (${isFresh} AND _resultado IN ('bom', 'mau')), 0)::BIGINT AS squares
-     FROM ${people} GROUP BY 1, 2 ORDER BY 1, 2`,
+     FROM ${relation} GROUP BY 1, 2 ORDER BY 1, 2`,
   );
   return [...Map.groupBy(rows, (row) => row['nome'] as string | null)].map(([name, some]) => ({
     name,
@@ -59,9 +61,11 @@ export const validate = async (
   const groups: Validation['groups'][number][] = [];
   for (const group of groupsOf(declaration)) {
     const column = quoteName(group);
-    const largest = `SELECT ${column} FROM ${people} WHERE ${column} IS NOT NULL GROUP BY 1 ORDER BY count(*) DESC, 1 LIMIT ${maxSegments}`;
+    // Spellings of one value are one segment. Apart, each could be too small to be flagged.
+    const merged = `(SELECT * REPLACE (min(${column}) OVER (PARTITION BY ${foldSql(column)}) AS ${column}) FROM ${people})`;
+    const largest = `SELECT ${column} FROM ${merged} WHERE ${column} IS NOT NULL GROUP BY 1 ORDER BY count(*) DESC, 1 LIMIT ${maxSegments}`;
     const key = `CASE WHEN ${column} IS NULL OR ${column} IN (${largest}) THEN ${column} ELSE '${otherSegment}' END`;
-    groups.push({ group, segments: await segmentsBy(deps, key, scores) });
+    groups.push({ group, segments: await segmentsBy(deps, key, scores, merged) });
   }
   return { months: await segmentsBy(deps, `nullif(_mes, ${undatedMonth})::VARCHAR`, scores), groups };
 };
