@@ -1,8 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Artefact } from '../training/artefact.ts';
+import type { OnnxModel } from '../scorecard/onnx.ts';
+import type { Scorecard } from '../scorecard/scorecard.ts';
 import { type Features, featureNames, featuresFor } from './declaration.ts';
 
 type Defining = { readonly features?: readonly Features[] | undefined };
+
+/** The parts of a version that name its variables. */
+export type Rival = Defining & { readonly card: Scorecard; readonly onnx?: OnnxModel };
 
 /** The features of a version that another definition computes differently under the same name. */
 export const redefinedFeatures = (
@@ -36,7 +40,7 @@ export const rivalFeatures = ({ features = [] }: Defining): Features[] =>
  * A version to be scored beside another definition. The features that the two define differently are renamed, so that
  * each is judged on the values that it would decide by.
  */
-export const asRival = (version: Artefact, beside: Defining): Artefact => {
+export const asRival = <Version extends Rival>(version: Version, beside: Defining): Version => {
   const redefined = redefinedFeatures(version, beside);
   if (redefined.length === 0) return version;
   const { card, onnx, features = [] } = version;

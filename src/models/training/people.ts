@@ -21,10 +21,9 @@ import {
 import { addFeatures } from '../features/add-features.ts';
 import { featureNames } from '../features/declaration.ts';
 import { sourceSql } from '../features/join-sql.ts';
-import { rivalFeatures } from '../features/rivals.ts';
+import { type Rival, rivalFeatures } from '../features/rivals.ts';
 import { type Algorithm, currentAlgorithm } from '../scorecard/algorithm.ts';
 import { doubleSql, valueSql } from '../scorecard/score-sql.ts';
-import type { Artefact } from './artefact.ts';
 import { outcomeSql } from './outcome.ts';
 import {
   type Columns,
@@ -241,7 +240,7 @@ type GatherOptions = {
   /** The training algorithm. Those before 3 use UTC days instead of São Paulo's. */
   readonly algorithm?: Algorithm | undefined;
   /** Other versions that will score these applicants, from `asRival`. They may read variables that the definition has dropped. */
-  readonly rivals?: readonly Artefact[] | undefined;
+  readonly rivals?: readonly Rival[] | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
