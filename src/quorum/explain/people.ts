@@ -1,6 +1,6 @@
 import { groupBy } from '../../shared/group-by.ts';
 import type { QuorumOutput } from '../contract.ts';
-import { ruleApplies } from '../engine/rule-scope.ts';
+import { compareTexts, ruleApplies } from '../engine/rule-scope.ts';
 import type { Facts, Section } from './facts.ts';
 import {
   amountText,
@@ -111,6 +111,30 @@ const membershipLines = (facts: Facts): string[] =>
       ),
     ),
   ]);
+
+/**
+ * Says how a person lost their powers, if all their terms are over and one was revoked or took its rule with it. No
+ * applicable rule names such a person's group, so the decision itself gives no reason.
+ */
+export const lostPowers = (facts: Facts, rows: RowWording, person: string): string[] => {
+  const { input } = facts;
+  const terms = input.groups.flatMap(({ id, members }) =>
+    members.flatMap((one) => (one.person === person ? [{ group: id, to: (one.extension ?? one).to }] : [])),
+  );
+  if (terms.some(({ to }) => to == null || compareTexts(input.at, to) < 0)) return [];
+  const last = terms.sort((one, other) => compareTexts(one.to ?? '', other.to ?? '')).at(-1);
+  if (!last) return [];
+  const revoked = revocationText(facts, person, last.to);
+  if (revoked) return [sentence(revoked)];
+  const groups = new Set(terms.map(({ group }) => group));
+  const endedWithRule = input.rules.some(
+    (rule) =>
+      rule.to === last.to &&
+      ruleApplies({ ...rule, to: null }, input) &&
+      rule.alternatives?.some(({ requires }) => requires?.some(({ group }) => groups.has(group))),
+  );
+  return endedWithRule ? [rows.term.ended(facts.group(last.group), facts.words.lastDay(last.to ?? ''))] : [];
+};
 
 /** A person's groups and impediments, with one sentence per impediment. */
 export type ExplainedPerson = { groups: string[]; impediments: string[] };

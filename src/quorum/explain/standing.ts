@@ -2,7 +2,7 @@ import { groupBy } from '../../shared/group-by.ts';
 import type { Alternative, QuorumOutput, Validity } from '../contract.ts';
 import { compareTexts, isForAct, isInside } from '../engine/rule-scope.ts';
 import { isImpeded } from './facts.ts';
-import { explainedPeople } from './people.ts';
+import { explainedPeople, lostPowers } from './people.ts';
 import type { PresentedPerson, Standing } from './presentation-schema.ts';
 import { barredPairs, type Scene } from './scene.ts';
 
@@ -82,6 +82,8 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
     if (status === 'blocked' || reach(id) === 'lapsed') return ['blocked'];
     if (reach(id) === 'requester') return ['blocked', say.note.requester];
     if (status === 'uncertain' || reach(id) === 'uncertain') return ['uncertain'];
+    const lost = reach(id) === 'outside' ? lostPowers(scene, scene.rows, id) : [];
+    if (lost.length > 0) return ['blocked', ...lost];
     if (verdict === 'undetermined' && (isImpeded(scene) || hasUnreadRule || reach(id) === 'counts'))
       return ['uncertain', say.note.pending];
     if (reach(id) === 'outside') return ['not_needed', say.note.outside];
@@ -99,12 +101,14 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
     .map((person) => {
       const [standing, ...notes] = judge(person);
       const { groups = [], impediments = [] } = explained[person.id] ?? {};
+      // A rule with limits of its own has a group of its own, named after the role.
+      const roles = [...new Set(groups.map((id) => say.group(scene.group(id))))];
       return {
         id: person.id,
         name: scene.person(person.id),
-        capacity: groups.length === 0 ? null : say.all(groups.map((id) => say.group(scene.group(id)))),
+        capacity: roles.length === 0 ? null : say.all(roles),
         standing,
-        notes: [...notes, ...impediments],
+        notes: [...new Set([...notes, ...impediments])],
       };
     })
     .sort((one, other) => scene.compare(one.name, other.name));
