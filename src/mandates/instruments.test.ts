@@ -249,3 +249,30 @@ describe('a spreadsheet', () => {
     expect(await imported('A', '2026-07-01')).toEqual([{ ...stored, people }, ['revoked']]);
   });
 });
+
+describe('a past day after an instrument id is used again', () => {
+  const first = company([attorney('A', { instrument: 'p' })], {
+    instruments: [paper('p', { from: '2026-01-01', until: '2026-03-31' })],
+  });
+  const reused = (dates: Partial<Instrument>) =>
+    company([attorney('B', { instrument: 'p' })], { instruments: [paper('p', dates)] });
+  const signers = (later: Company[]): string[] =>
+    ['02', '05', '09'].map((month) => signersAt(companyAsKnown(first, later), `2026-${month}-15T12:00:00Z`));
+
+  it('keeps each attorney within the dates of their own document', () => {
+    expect(signers([company([]), reused({ from: '2026-08-01' })])).toEqual(['A', 'no_quorum', 'B']);
+  });
+
+  it('does not extend the term of an attorney who is replaced in the same version', () => {
+    expect(signers([reused({ until: '2027-12-31' })])).toEqual(['A', 'no_quorum', 'no_quorum']);
+  });
+
+  it('applies the revocation of an instrument that is entered again', () => {
+    const restored = reused({
+      from: '2026-01-01',
+      until: '2026-03-31',
+      revokedAt: '2026-02-01T12:00:00.000Z',
+    });
+    expect(signers([company([]), restored])[0]).toBe('no_quorum');
+  });
+});

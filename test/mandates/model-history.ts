@@ -42,6 +42,22 @@ const correctedInstrument = (forms: (Instrument | undefined)[]): object[] => {
   return [{ ...forms.find(Boolean), from: last?.from, until: last?.until, revokedAt }];
 };
 
+/** A representative who was removed stays within the term that the instruments gave them at the time. */
+const asWhenRemoved = (history: Company[], forms: (Form | undefined)[], entry: Form): object => {
+  const record = history[forms.findLastIndex(Boolean)];
+  if (forms.at(-1) || !record) return entry;
+  const chain = instrumentsFrom(record, entry.instrument);
+  const end = Math.min(...chain.map(({ until = Infinity }) => until));
+  const within = (day = Infinity) => (Math.min(day, end) === Infinity ? undefined : Math.min(day, end));
+  const from = Math.max(...[entry, ...chain].map((one) => one.from ?? -Infinity));
+  return {
+    ...entry,
+    from: from === -Infinity ? undefined : from,
+    until: within(entry.until),
+    afterTermUntil: within(entry.afterTermUntil),
+  };
+};
+
 /** The version that was stored at a step, with the dates and the dated entries of later versions. */
 export const worldAt = (versions: Version[], at: number): World => {
   const later = versions.slice(versions.findLastIndex((version) => version.at <= at));
@@ -53,9 +69,13 @@ export const worldAt = (versions: Version[], at: number): World => {
       const entries = distinct(lists.flat().map(({ key }) => key))
         .sort((a, b) => a - b)
         .map((key) => lists.map((list) => list.find((entry) => entry.key === key)))
-        .flatMap((forms) =>
-          section === 'instruments' ? correctedInstrument(forms) : corrected(history, forms),
-        );
+        .flatMap((forms) => {
+          if (section === 'instruments') return correctedInstrument(forms);
+          const found = corrected(history, forms);
+          return section === 'people'
+            ? found.map((one) => asWhenRemoved(history, forms, one as Form))
+            : found;
+        });
       Object.assign(record, { [section]: entries });
     }
   }

@@ -2,6 +2,7 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { addDays, daysOf, earliest, type Term, termOf } from '../model/instruments.ts';
 import { grantTermOf, isSameGrant, overlap } from '../model/members.ts';
 import type { Company, Instrument, MandateApproval, MandateRule, Representative } from '../model/schema.ts';
+import { withDistinctInstruments } from './instrument-ids.ts';
 
 /** A representative, rule or approval. */
 type Item = Term & Pick<Representative, 'instrument' | 'clause'> & { id?: string | undefined };
@@ -13,9 +14,14 @@ type Version<T> = { items: readonly T[]; isDated: (item: Item) => boolean };
 type Matchers<T> = readonly ((one: T, other: T) => boolean)[];
 
 /** An entry as it applies to the past instant. `original` is absent if a later version added it. */
-type Tracked<T> = { known: T; latest: T; original?: T; isRemoved?: true };
+type Tracked<T> = { known: T; latest: T; original?: T; removedIn?: Version<T> };
 
 const withoutDates = <T extends Item>({ from, until, afterTerm, afterTermUntil, ...rest }: T) => rest;
+
+const datesOf = ({ from, until, afterTerm, afterTermUntil }: Term): Term =>
+  Object.fromEntries(
+    Object.entries({ from, until, afterTerm, afterTermUntil }).filter(([, value]) => value !== undefined),
+  );
 
 const withoutCitation = ({ instrument, clause, ...rest }: Item): object => rest;
 
@@ -52,11 +58,7 @@ const redated = <T extends Item>(known: T, later: T): T => {
   const { from, until, afterTerm, afterTermUntil } = later;
   const isSame = from === known.from && until === known.until;
   if (isSame && (afterTermUntil === known.afterTermUntil || afterTerm === undefined)) return known;
-  const dates = Object.entries({ from, until, afterTerm, afterTermUntil });
-  return {
-    ...withoutDates(known),
-    ...Object.fromEntries(dates.filter(([, value]) => value !== undefined)),
-  } as T;
+  return { ...withoutDates(known), ...datesOf(later) } as T;
 };
 
 /** A revocation holds from its instant, whenever it was entered. One that was on record at the time is never undone. */
@@ -92,8 +94,8 @@ const advance = <T extends Item>(
   const successors = new Map<Tracked<T>, T>();
   // A removed entry must not take the successor of one that is still on record.
   const rounds = [
-    tracked.filter(({ isRemoved }) => !isRemoved),
-    tracked.filter(({ isRemoved }) => isRemoved),
+    tracked.filter(({ removedIn }) => !removedIn),
+    tracked.filter(({ removedIn }) => removedIn),
   ];
   for (const [entries, matches] of rounds.flatMap((round) => matchers.map((one) => [round, one] as const)))
     for (const entry of entries) {
@@ -107,7 +109,7 @@ const advance = <T extends Item>(
       const later = successors.get(entry);
       if (later) return follow(entry, later, version);
       // A removal has no date, so the entry still held. One that was added and removed since never did.
-      return entry.original ? [{ ...entry, isRemoved: true as const }] : [];
+      return entry.original ? [{ removedIn: version, ...entry }] : [];
     }),
     ...[...unmatched].flatMap((item) => (version.isDated(item) ? [{ known: item, latest: item }] : [])),
   ];
@@ -117,13 +119,14 @@ const listAsKnown = <T extends Item>(
   base: readonly T[] | undefined,
   later: readonly Version<T>[],
   matchers: Matchers<T>,
+  whenRemoved = (known: T, _version: number): T => known,
 ): T[] =>
   later
     .reduce(
       (tracked: Tracked<T>[], version) => advance(tracked, version, matchers),
       (base ?? []).map((item) => ({ known: item, latest: item, original: item })),
     )
-    .map(({ known }) => known);
+    .map(({ known, removedIn }) => (removedIn ? whenRemoved(known, later.indexOf(removedIn)) : known));
 
 /** Every instrument that any version has, as first stored, with the dates of the last version that has it. */
 const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrument[] =>
@@ -180,10 +183,11 @@ const withoutOverlaps = (
  * A company at a past instant according to what is known now: the version that was stored then, with what later
  * versions say about dates. Every other change takes effect when it is stored ("When a signature counts" in
  * `docs/orders.md`).
- * @param later the versions stored since, oldest first
+ * @param since the versions stored since, oldest first
  */
-export const companyAsKnown = (base: Company, later: readonly Company[]): Company => {
-  if (later.length === 0) return base;
+export const companyAsKnown = (base: Company, since: readonly Company[]): Company => {
+  if (since.length === 0) return base;
+  const later = withDistinctInstruments(base, since);
   const instruments = instrumentsAsKnown(base, later);
   // An entry that is added to an old instrument, without a date of its own, takes effect when it is stored.
   const isDatedIn =
@@ -194,7 +198,13 @@ export const companyAsKnown = (base: Company, later: readonly Company[]): Compan
         termOf(version, item).from !== undefined);
   const each = <T>(listOf: (version: Company) => readonly T[] | undefined): Version<T>[] =>
     later.map((version) => ({ items: listOf(version) ?? [], isDated: isDatedIn(version) }));
-  const people = listAsKnown(withRevocations(base), each(withRevocations), sameRepresentative);
+  // An instrument that is extended after somebody was removed from it is not extended for them.
+  const asWhenRemoved = (entry: Representative, version: number): Representative => {
+    const then = termOf({ instruments: instrumentsAsKnown(base, later.slice(0, version)) }, entry);
+    if (canonicalJson(datesOf(then)) === canonicalJson(datesOf(termOf({ instruments }, entry)))) return entry;
+    return { ...withoutDates(entry), ...datesOf(then) };
+  };
+  const people = listAsKnown(withRevocations(base), each(withRevocations), sameRepresentative, asWhenRemoved);
   return {
     ...base,
     ...(instruments.length > 0 && { instruments }),
