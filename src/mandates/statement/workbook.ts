@@ -21,6 +21,7 @@ const placed: Record<string, string> = {
   'SHA-256 do arquivo': 'Documento',
   Versão: 'Alcance',
   'Registrada em': 'Registro',
+  'Registrada por': 'Aprovada por',
 };
 
 /** Returns a statement as one sheet, which can be filtered by section. */

@@ -4,6 +4,8 @@ export type OutputColumn = {
   readonly name: string;
   readonly title: string;
   readonly type: 'text' | 'integer' | 'timestamp' | 'json' | 'list' | 'flat';
+  /** In a workbook, the text is prose that wraps within its cell. */
+  readonly wraps?: boolean;
 };
 
 /** Options of the CSV and JSON writers. */

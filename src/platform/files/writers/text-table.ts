@@ -36,7 +36,7 @@ export const textTableFile = async (
   const file: OutputFile = {
     connection,
     rows: 'cells',
-    columns: titles.map((title) => ({ name: title, title, type: 'text' })),
+    columns: titles.map((title) => ({ name: title, title, type: 'text', wraps: true })),
     expectedRows,
     path: join(session.folder, `table.${format}`),
     signal: new AbortController().signal,

@@ -83,7 +83,7 @@ const rowXml = (columns: readonly OutputColumn[]): string =>
  * Returns SQL for a cell's XML. It includes the cell's address, which Excel does not need but some readers
  * do.
  */
-const cellXml = ({ name, type }: OutputColumn, address: string): string => {
+const cellXml = ({ name, type, wraps }: OutputColumn, address: string): string => {
   const value = quoteName(name);
   const cell = `'<c r="${address}"`;
   switch (type) {
@@ -98,7 +98,7 @@ const cellXml = ({ name, type }: OutputColumn, address: string): string => {
     case 'list':
       return textCell(`CAST(to_json(${value}) AS VARCHAR)`, cell);
     default:
-      return textCell(value, cell);
+      return textCell(value, wraps ? `${cell} s="3"` : cell);
   }
 };
 
@@ -154,8 +154,8 @@ const widths: Partial<Record<OutputColumn['type'], number>> = {
 const sheetHead = (columns: readonly OutputColumn[]): string =>
   `<?xml version="1.0" encoding="UTF-8" standalone="yes"?><worksheet xmlns="${main}"><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>${columns
     .map(
-      ({ type }, at) =>
-        `<col min="${at + 1}" max="${at + 1}" width="${widths[type] ?? 24}" customWidth="1"/>`,
+      ({ type, wraps }, at) =>
+        `<col min="${at + 1}" max="${at + 1}" width="${widths[type] ?? (wraps ? 32 : 24)}" customWidth="1"/>`,
     )
     .join('')}</cols><sheetData><row r="1">${columns
     .map(
@@ -176,5 +176,5 @@ const parts = {
   '_rels/.rels': `${declaration}<Relationships xmlns="${relations}"><Relationship Id="r1" Type="${office}/officeDocument" Target="xl/workbook.xml"/></Relationships>`,
   'xl/workbook.xml': `${declaration}<workbook xmlns="${main}" xmlns:r="${office}"><sheets><sheet name="Relatório" sheetId="1" r:id="r1"/></sheets></workbook>`,
   'xl/_rels/workbook.xml.rels': `${declaration}<Relationships xmlns="${relations}"><Relationship Id="r1" Type="${office}/worksheet" Target="worksheets/sheet1.xml"/><Relationship Id="r2" Type="${office}/styles" Target="styles.xml"/></Relationships>`,
-  'xl/styles.xml': `${declaration}<styleSheet xmlns="${main}"><numFmts count="1"><numFmt numFmtId="164" formatCode="dd/mm/yyyy\\ hh:mm:ss"/></numFmts><fonts count="2"><font><sz val="10"/><name val="Arial"/></font><font><b/><sz val="10"/><name val="Arial"/></font></fonts><fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs><cellXfs count="3"><xf/><xf numFmtId="164" applyNumberFormat="1"/><xf fontId="1" applyFont="1"/></cellXfs></styleSheet>`,
+  'xl/styles.xml': `${declaration}<styleSheet xmlns="${main}"><numFmts count="1"><numFmt numFmtId="164" formatCode="dd/mm/yyyy\\ hh:mm:ss"/></numFmts><fonts count="2"><font><sz val="10"/><name val="Arial"/></font><font><b/><sz val="10"/><name val="Arial"/></font></fonts><fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs><cellXfs count="4"><xf/><xf numFmtId="164" applyNumberFormat="1"/><xf fontId="1" applyFont="1"/><xf applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf></cellXfs></styleSheet>`,
 };
