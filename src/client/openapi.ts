@@ -1943,6 +1943,7 @@ export type MandateEntryState = {
   from: string | null;
   until: string | null;
   revokedAt: string | null;
+  doubt?: string;
 };
 
 export type SigningRow = {

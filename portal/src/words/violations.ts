@@ -125,8 +125,12 @@ const patterns: Patterns = [
   [/^expected at least (\d+) characters/, (least) => `Escreva pelo menos ${least} caracteres.`],
   [/^expected at most (\d+) characters/, (most) => `Escreva no máximo ${most} caracteres.`],
   [/found nothing$|^expected 1 to 64 letters/, () => 'Preencha este campo.'],
+  [/^expected at least (\d+)(?:,|$)/, (least) => `O mínimo é ${least}.`],
+  [/^expected at most (\d+)(?:,|$)/, (most) => `O máximo é ${most}.`],
+  [/^expected a number(?:,|$)/, () => 'Escreva só o número.'],
+  [/^expected an integer(?:,|$)/, () => 'Escreva um número inteiro.'],
   [
-    /^expected (?:"|(?:a string|a number|an integer|an array|an object|true or false|another \w+|at (?:least|most) \d+)(?:,|$))/,
+    /^expected (?:"|(?:a string|an array|an object|true or false|another \w+)(?:,|$))/,
     () => 'Este valor não é aceito aqui.',
   ],
 ];

@@ -56,16 +56,19 @@ export const signingTable = (input: QuorumInput, budget: Budget): SigningRow[] =
   return mergeAmountRanges(rows);
 };
 
-/** The instants among `ends` at which some act loses its quorum. */
+const prospects = { no_quorum: 0, undetermined: 1, quorum: 2 };
+
+/** The instants among `ends` at which some act loses its quorum, or the one that a reviewer could have given it. */
 export const quorumLosses = (input: QuorumInput, ends: readonly string[], budget: Budget): string[] => {
   const approved = withAllFacts(input);
   return ends.filter((at) => {
     const before = new Date(Date.parse(at) - 1_000).toISOString();
     for (const { act } of actsOf([input])) {
       if (!budget.hasTime()) break;
-      const hasQuorum = (instant: string) =>
-        decideUnhashed({ ...caseFor(approved, act, instant), limit: 1 }).verdict === 'quorum';
-      if (!hasQuorum(at) && hasQuorum(before)) return true;
+      const prospectAt = (instant: string): number =>
+        prospects[decideUnhashed({ ...caseFor(approved, act, instant), limit: 1 }).verdict];
+      const after = prospectAt(at);
+      if (after < prospects.quorum && after < prospectAt(before)) return true;
     }
     return false;
   });

@@ -9,10 +9,11 @@ import { jsonPointer } from '../../shared/json-pointer.ts';
 import { auditReads } from '../audit.ts';
 import { checkEntry } from '../model/check.ts';
 import { companySchema } from '../model/schema.ts';
-import { readHoldings, readVersionAt } from '../store/records.ts';
+import { readVersionAt } from '../store/records.ts';
 import { overviewOf, readKeyNames } from '../view/company.ts';
 import { statesOf } from '../view/ends.ts';
 import { companyExample } from '../view/examples.ts';
+import { momentOf, withHoldingsAndDoubts } from '../view/reading.ts';
 import { companyViewSchema } from '../view/schema.ts';
 import { requireStaff } from './access.ts';
 import type { ChangeDeps } from './changes.ts';
@@ -68,8 +69,12 @@ export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
         throw invalid(
           issues.map(({ path, message }) => ({ pointer: jsonPointer(['company', ...path]), message })),
         );
-      const own = { content: entry.content, version: 0 };
-      const holdings = await readHoldings(own, (cnpj) => readVersionAt(deps.db, cnpj, null));
+      const { own, holdings } = await withHoldingsAndDoubts(
+        deps.db,
+        { content: entry.content, version: 0 },
+        momentOf(deps.clock(), undefined, 'stored'),
+        (cnpj) => readVersionAt(deps.db, cnpj, null),
+      );
       await auditReads(deps, request, [...holdings.keys()]);
       const caller = callerKey(principalOf(request));
       const { signing, mergedSigning, isWhole } = await overviewOf(own, holdings, deps.clock(), caller);

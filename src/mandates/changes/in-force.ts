@@ -80,10 +80,21 @@ const civilValues = ({ alive, birthdays, emancipated, capacity, assistants, marr
   ...(marriage?.married && { separateProperty: marriage.separate, spouse: marriage.spouse }),
 });
 
+/** False for somebody who is only listed as a representative, whose first record replaces nothing. */
+const hasCivilData = ({
+  alive,
+  birthdays,
+  emancipated,
+  capacity,
+  assistants,
+  marriage,
+}: CivilRecord): boolean =>
+  emancipated || [alive, birthdays, capacity, assistants, marriage].some((value) => value !== null);
+
 /** Compares a person's first record with what the people system says about who signs with or for them. */
 export const compareNewPerson = async ({ partners }: InForceDeps, after: Person): Promise<Compared> => {
   const served = await nullIfUnavailable(partners.civilRecords([after.cpf], call));
-  const before = served?.value.find(({ document }) => document === after.cpf);
+  const before = served?.value.find((record) => record.document === after.cpf && hasCivilData(record));
   const contact = { document: after.cpf, name: after.name, email: null, phone: null, alive: !after.deceased };
   return {
     comparedWith: sourceOf(served && before !== undefined),

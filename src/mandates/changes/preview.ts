@@ -10,10 +10,12 @@ import { fieldOf } from '../file/read.ts';
 import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
-import { type Area, type Company, documentOf, type Entry, keyOf } from '../model/schema.ts';
+import { type Area, type Company, documentOf, type Entry, keyOf, type Person } from '../model/schema.ts';
 import { companyWarnings } from '../model/warnings.ts';
+import { readRepresentedNames } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
 import { namesOf } from '../view/company.ts';
+import { doubtOf } from '../view/reading.ts';
 import type { Preview } from '../view/schema.ts';
 import { instrumentWords } from '../view/words.ts';
 import {
@@ -122,7 +124,7 @@ export const previewRecords = async (
             { before: before as Company | null, served: served?.powers, after: record.content, proposed },
             at,
           )
-        : noImpact;
+        : await personImpact(db, record, { before, compared }, at);
     previews.push({
       kind: record.kind,
       key,
@@ -136,6 +138,23 @@ export const previewRecords = async (
     });
   }
   return previews;
+};
+
+const maxRepresented = 50;
+
+/** The companies whose signers change because a person's death or incapacity is entered or taken back. */
+const personImpact = async (
+  db: Db,
+  record: Proposed,
+  { before, compared }: { before: Item | null; compared: Compared },
+  at: Date,
+): Promise<CompanyImpact> => {
+  if (record.kind !== 'people') return noImpact;
+  const isChanged =
+    doubtOf((before ?? undefined) as Person | undefined, at) !== doubtOf(record.content, at) ||
+    compared.parameters.some(({ name }) => name === 'deceased' || name === 'capacity');
+  const names = isChanged ? await readRepresentedNames(db, record.content.cpf, maxRepresented + 1) : [];
+  return { ...noImpact, represents: names.slice(0, maxRepresented), isWhole: names.length <= maxRepresented };
 };
 
 const compareRecord = async (
@@ -250,10 +269,6 @@ const companyImpact = async (
     !served || parseInput(earlier).ok ? await analyse(caller, 'impact', { input, before: earlier }) : null;
   const findings = await analyse(caller, 'lint', { input });
   const { nameOf, named } = namesOf([old, next], idOf);
-  const { rows } = await db.query<{ nome: string }>(
-    `SELECT m.nome FROM pessoas_mandato p JOIN mandatos m USING (tipo, chave) WHERE p.documento = $1 ORDER BY m.nome LIMIT 50`,
-    [after.cnpj],
-  );
   return {
     names: Object.fromEntries([
       ...[before, after]
@@ -293,7 +308,7 @@ const companyImpact = async (
         message: message.replace(/\bp\d{3}\b/g, nameOf),
       })),
     ],
-    represents: rows.map(({ nome }) => nome),
+    represents: await readRepresentedNames(db, after.cnpj, maxRepresented),
   };
 };
 

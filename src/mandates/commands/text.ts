@@ -82,6 +82,7 @@ export const previewText = ({
   acts,
   findings,
   isWhole,
+  represents,
 }: Preview): string =>
   [
     `${name} (${basedOn === 0 ? 'new' : `version ${basedOn + 1}`})`,
@@ -96,6 +97,7 @@ export const previewText = ({
     ...(gains.length > 0 ? [`  gain signing power: ${gains.join(', ')}`] : []),
     ...(loses.length > 0 ? [`  lose signing power: ${loses.join(', ')}`] : []),
     ...(losesCosigner.length > 0 ? [`    only for lack of a co-signer: ${losesCosigner.join(', ')}`] : []),
+    ...(represents.length > 0 ? [`  also changes who signs for: ${represents.join(', ')}`] : []),
     ...withoutRepeats(acts).flatMap((act) => [
       `  ${actText(act, allBut(namedPowers))}${act.from ? `, from ${act.from}` : ''}${act.ifApproved ? ', once approved' : ''}:`,
       ...act.gained.map((names) => `    can sign: ${names.join(' + ')}`),

@@ -34,18 +34,32 @@ export const isOrBranchOfSql = (column: string, document: string): string => {
   return `${column} BETWEEN ${end('000000')} AND ${end('ZZZZZZ')} AND length(${column}) = length(${document})`;
 };
 
+const representedSql = `
+  WITH RECURSIVE afetados (documento) AS (
+    SELECT d COLLATE "C" FROM unnest($1::text[]) d
+    UNION
+    SELECT p.chave FROM afetados a, LATERAL (
+      SELECT chave FROM pessoas_mandato m WHERE ${isOrBranchOfSql('m.documento', 'a.documento')} OFFSET 0) p
+  )`;
+
+/** The names of the stored companies that a person or company represents, directly or through others. */
+export const readRepresentedNames = async (db: Db, document: string, limit: number): Promise<string[]> => {
+  const { rows } = await db.query<{ nome: string }>(
+    `${representedSql}
+     SELECT m.nome FROM afetados a JOIN mandatos m ON m.tipo = 'companies' AND m.chave = a.documento
+     WHERE m.chave <> ALL ($1) ORDER BY m.nome LIMIT $2`,
+    [[document], limit],
+  );
+  return rows.map(({ nome }) => nome);
+};
+
 /**
  * The given CPFs and CNPJs, with every stored company that one of them represents, directly or through others, and
  * everybody who has named one of them as their spouse: a spouse who is dead or unknown is no signer of their orders.
  */
 export const withRepresented = async (db: Db, documents: readonly string[]): Promise<string[]> => {
   const { rows } = await db.query<{ documento: string }>(
-    `WITH RECURSIVE afetados (documento) AS (
-       SELECT d COLLATE "C" FROM unnest($1::text[]) d
-       UNION
-       SELECT p.chave FROM afetados a, LATERAL (
-         SELECT chave FROM pessoas_mandato m WHERE ${isOrBranchOfSql('m.documento', 'a.documento')} OFFSET 0) p
-     )
+    `${representedSql}
      SELECT documento FROM afetados
      UNION SELECT chave FROM versoes_mandato WHERE tipo = 'people' AND conteudo::json->>'spouse' = ANY ($1)`,
     [documents],

@@ -13,7 +13,7 @@ import { readStoredAnswers } from '../store/answers.ts';
 import { listDocuments, type StoredDocument } from '../store/documents.ts';
 import { readStoredCatalog } from '../store/records.ts';
 import { endsOf, lastDayOf, statesOf, subjectOf } from './ends.ts';
-import { momentOf, readRecordsAt } from './reading.ts';
+import { momentOf, type Records, readRecordsAt } from './reading.ts';
 import type { CompanyView, Reading } from './schema.ts';
 
 /**
@@ -37,6 +37,17 @@ export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) =
   );
   const nameOf = (id: string): string => names.get(id) ?? id;
   return { nameOf, named: (sets: readonly string[][]): string[][] => sets.map((set) => set.map(nameOf)) };
+};
+
+/** The state of each entry. A reservation that the stored record lacks comes from the person's own record. */
+const statesWithDoubts = ({ stored, own }: Records, at: Date): CompanyView['states'] => {
+  const states = statesOf(stored.content, at);
+  const people = states.people.map((state, index) => {
+    const written = stored.content.people?.[index]?.reservations?.length ?? 0;
+    const doubt = own.content.people?.[index]?.reservations?.[written];
+    return doubt ? { ...state, doubt } : state;
+  });
+  return { ...states, people };
 };
 
 /** A company's mandate now, or at the end of `day` in one of the two readings. Null if there is none. */
@@ -68,7 +79,7 @@ export const readCompanyView = async (
     reading,
     isBeforeRecord: records.isBeforeRecord,
     record: own.content,
-    states: statesOf(own.content, at),
+    states: statesWithDoubts(records, at),
     names,
     ...(await overviewOf(records.own, records.holdings, at, caller)),
     keptAnswers: kept.flatMap((approval) => {

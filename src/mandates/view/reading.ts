@@ -26,7 +26,8 @@ export type Records = {
   isBeforeRecord: boolean;
 };
 
-const doubtOf = (person: Person | undefined, at: Date): string | undefined => {
+/** Why a person's own record makes their grants uncertain, if it does. */
+export const doubtOf = (person: Person | undefined, at: Date): string | undefined => {
   if (!person) return undefined;
   if (person.deceased) return 'Consta falecimento no cadastro da pessoa.';
   const { capableFrom } = capacityOf(person);
@@ -45,6 +46,19 @@ const withDoubts = async (db: Pool, record: Versioned, { at, isToday }: Moment):
   return { version: record.version, content: { ...record.content, people } };
 };
 
+/** A record and those of the companies that represent it, each with the reservations that people's own records give. */
+export const withHoldingsAndDoubts = async (
+  db: Pool,
+  own: Versioned,
+  moment: Moment,
+  read: (cnpj: string) => Promise<Versioned | null>,
+): Promise<Pick<Records, 'own' | 'holdings'>> => {
+  const holdings = new Map<string, Versioned>();
+  for (const [key, holding] of await readHoldings(own, read))
+    holdings.set(key, await withDoubts(db, holding, moment));
+  return { own: await withDoubts(db, own, moment), holdings };
+};
+
 /** Reads a company and the companies that represent it. Null if it has no record in that reading. */
 export const readRecordsAt = async (db: Pool, cnpj: string, moment: Moment): Promise<Records | null> => {
   let isBeforeRecord = false;
@@ -58,8 +72,6 @@ export const readRecordsAt = async (db: Pool, cnpj: string, moment: Moment): Pro
   const stored = await read(cnpj);
   if (!stored) return null;
   const own = (await readOwnOrHeadOffice(cnpj, async (key) => (key === cnpj ? stored : read(key)))) ?? stored;
-  const holdings = new Map<string, Versioned>();
-  for (const [key, holding] of await readHoldings(own, read))
-    holdings.set(key, await withDoubts(db, holding, moment));
-  return { stored, own: await withDoubts(db, own, moment), holdings, isBeforeRecord };
+  const signers = await withHoldingsAndDoubts(db, own, moment, read);
+  return { stored, ...signers, isBeforeRecord };
 };

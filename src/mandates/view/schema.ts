@@ -68,6 +68,7 @@ const entryState = z
     from: isoDay.nullable(),
     until: isoDay.nullable(),
     revokedAt: instant.nullable(),
+    doubt: z.string().optional().describe("What a representative's own record says: death or incapacity."),
   })
   .meta({ title: 'MandateEntryState' });
 
@@ -240,7 +241,9 @@ export const previewSchema = z
     ),
     represents: z
       .array(z.string())
-      .describe('Companies that this one represents; their signers change with it.'),
+      .describe(
+        'Up to 50 companies whose signers change with this company, or with the death or capacity of this person.',
+      ),
   })
   .meta({ title: 'MandatePreview' });
 

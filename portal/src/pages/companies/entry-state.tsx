@@ -12,12 +12,13 @@ const stateWords = {
 } as const;
 
 /** Says why an entry is not simply in force, and announces a revocation that is still ahead. */
-const EntryState = ({ state, revokedAt }: MandateEntryState) => {
+const EntryState = ({ state, revokedAt, doubt }: MandateEntryState) => {
   const when = revokedAt && `${day(revokedAt)}, às ${time(revokedAt)}`;
   if (state === 'revoked') return <StateWord tone="off">Revogada em {when}</StateWord>;
   return (
     <>
       {state !== 'in_force' && <StateWord tone={stateWords[state].tone}>{stateWords[state].word}</StateWord>}
+      {doubt && <StateWord tone="warn">{doubt}</StateWord>}
       {when && <small>Revogação marcada para {when}</small>}
     </>
   );

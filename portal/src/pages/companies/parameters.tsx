@@ -1,4 +1,5 @@
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
+import { date } from '../../format.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
@@ -58,6 +59,7 @@ const valueNames: Names = {
 const valueWords = (name: string, value: unknown, names: Names): string => {
   if (value === null || value === undefined) return /^(min|max)|Deadline/.test(name) ? 'Sem limite' : '–';
   if (typeof value === 'boolean') return value ? 'Sim' : 'Não';
+  if (name === 'adultFrom') return date(String(value));
   if (name === 'minAmount' || name === 'maxAmount') return reais(String(value));
   const texts = [value].flat().map((one) => (typeof one === 'object' ? JSON.stringify(one) : String(one)));
   return texts.map((text) => names[text] ?? valueNames[text] ?? text).join(', ') || 'Nenhum';

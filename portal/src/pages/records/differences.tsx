@@ -1,4 +1,5 @@
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
+import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { type FieldSpec, type RecordKind, specsOf } from './kinds.ts';
 import { personDocumentAddress } from './record-field.tsx';
@@ -66,6 +67,16 @@ export const RecordDifferences = ({
           </li>
         ))}
       </ul>
+      {preview.represents.length > 0 && (
+        <Notice tone="warn" title="Também muda quem assina por estas empresas">
+          <ul className="dotted">
+            {[...new Set(preview.represents)].map((name) => (
+              <li key={name}>{name}</li>
+            ))}
+          </ul>
+          {!preview.isWhole && <p>A lista pode estar incompleta.</p>}
+        </Notice>
+      )}
     </Section>
   );
 };
