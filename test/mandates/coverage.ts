@@ -1,4 +1,5 @@
 /** Finds out which features have an effect in a story. */
+import { worldAt } from './model-history.ts';
 import { afterStep, type Bank, type Order, openBank, verdictOf, worldOf } from './model-orders.ts';
 import { mandatesAt } from './model-terms.ts';
 import {
@@ -71,6 +72,23 @@ const isRevokedSince = (bank: Bank, { id, after, who }: Step & { do: 'sign' }): 
     people.some((one) => one.isInOffice && who.includes(one.who) && one.revokedAt <= instantOf(id)),
   );
 
+/** Whether the holder of a quota signed earlier on the day on which one passes to another person. */
+const isSignedBeforeTransfer = ({ versions, orders }: Bank): boolean =>
+  orders
+    .flatMap(({ signatures }) => signatures)
+    .some(({ who, at }) =>
+      Object.values(mandatesAt(worldAt(versions, at), at)).some(({ people }) => {
+        const holders = people.filter(({ weight }) => weight !== undefined);
+        const sellers = holders.filter(({ isInOffice, revokedAt }) => isInOffice && revokedAt < 1);
+        return (
+          holders.some((one) => one.who === who) &&
+          holders.some((buyer) =>
+            sellers.some((one) => one.who !== buyer.who && one.revokedAt === buyer.begins),
+          )
+        );
+      }),
+    );
+
 const revocationOf = (change: Change): unknown => ('set' in change ? change.set['revokedAt'] : undefined);
 
 /** What instruments and revocations did in a step, found by taking the step without them. */
@@ -111,5 +129,6 @@ export const featuresOf = (story: Story): Set<string> => {
       features.add(event);
     bank = next;
   }
+  if (isSignedBeforeTransfer(bank)) features.add('signature before a quota transfer');
   return features;
 };

@@ -66,7 +66,7 @@ const grantOf = (dice: Dice, who: string, role: string): Grant => {
     ...maybe(0.04, { suspended: dice.odds(0.5) ? true : [pick(...powers)] }),
     ...maybe(0.03, { reservations: ['Somente com anuência da matriz'] }),
     ...(isCompany(who) ? {} : maybe(0.03, { access: false })),
-    ...(!isCompany(who) && often('limits', 0.55) ? { limits: limitsOf(dice) } : {}),
+    ...(!isCompany(who) && often('limits', 0.75) ? { limits: limitsOf(dice) } : {}),
   };
 };
 
@@ -89,7 +89,7 @@ const rosterOf = (dice: Dice, company: string, holdings: string[]): Grant[] => {
       grants.push({ key: dice.key(), who: attorney.who, role: 'procurador', from: -20 });
     }
     const delegate = (who: string, source: Grant): Grant => ({
-      ...grantOf(dice, who, pick('procurador', 'substabelecido', 'substabelecido')),
+      ...grantOf(dice, who, pick('procurador', 'substabelecido', 'substabelecido', 'substabelecido')),
       ...dice.maybe(0.7, { from: pick(-100, -10) }),
       delegatedBy: { cpf: source.who, role: source.role },
     });
@@ -105,7 +105,7 @@ const alternativeOf = (dice: Dice, roster: Grant[]): Alternative => {
   const chair = roster.find(({ who }) => Object.values(chairs).includes(who))?.who;
   if (has('controladora') && dice.odds(0.85))
     return { roles: { controladora: 1, ...maybe(0.3, { diretor: 1 }) } };
-  if (has('substabelecido') && dice.odds(0.75)) return { roles: { substabelecido: 1 } };
+  if (has('substabelecido') && dice.odds(0.9)) return { roles: { substabelecido: 1 } };
   if (often('capital', 0.9))
     return {
       roles: { socio: { weight: pick<Count>('majority', 'majority', 'majority', 'majority', 'all', 40) } },
@@ -147,7 +147,7 @@ const templateOf = (dice: Dice): Partial<Rule> => {
 export const ruleOf = (dice: Dice, roster: Grant[], isFirst = false): Rule => {
   const { pick, maybe, odds, often } = dice;
   const key = dice.key();
-  if (often('templates', 0.9) || often('delegation', 0.25) || odds(0.08))
+  if (often('templates', 0.9) || often('delegation', 0.15) || odds(0.08))
     return { key, power: '*', ...templateOf(dice) };
   const signers = () => [alternativeOf(dice, roster), ...(odds(0.3) ? [alternativeOf(dice, roster)] : [])];
   if (isFirst) return { key, power: '*', signers: signers(), ...maybe(0.15, { upTo: 300 }) };
@@ -212,16 +212,8 @@ export const isSound = (record: Company): boolean => {
     const { until, revokedAt } = effectiveDates(record, a);
     return Math.min(until + 1, Math.floor(revokedAt)) <= effectiveDates(record, b).from;
   };
-  // `apply` refuses a replacement that is revoked at the same instant as the grant that it replaces.
-  const isTied = (a: Grant, b: Grant) => {
-    const { from, revokedAt } = effectiveDates(record, a);
-    return from < revokedAt && revokedAt < from + 1 && revokedAt === effectiveDates(record, b).revokedAt;
-  };
   const overlap = (a: Grant, b: Grant) =>
-    a !== b &&
-    a.who === b.who &&
-    stem(a) === stem(b) &&
-    (isTied(a, b) || (!isBefore(a, b) && !isBefore(b, a)));
+    a !== b && a.who === b.who && stem(a) === stem(b) && !isBefore(a, b) && !isBefore(b, a);
   const isSoundGrant = (one: Grant) =>
     !grants.some((other) => overlap(one, other)) &&
     (!one.afterTerm || (one.until ?? Infinity) < (one.afterTermUntil ?? 1000)) &&
@@ -265,7 +257,7 @@ const companyOf = (dice: Dice, company: string, holdings: string[]): Company => 
     .map(() => approvalOf(dice, rules));
   if (rules.some(({ unless }) => unless) && dice.odds(0.4))
     approvals.push({ key: dice.key(), fact: 'conselho' });
-  else if (rules.some(({ needs }) => needs?.includes('conselho')) && dice.odds(0.25))
+  else if (rules.some(({ needs }) => needs?.includes('conselho')) && dice.odds(0.5))
     approvals.push({ key: dice.key(), fact: 'conselho', holds: false });
   const bare = {
     instruments: [],

@@ -24,7 +24,7 @@ const instrumentOf = ({ key, odds, pick, maybe }: Dice, parent?: Instrument): In
   ...(parent ? { delegatedFrom: parent.key } : {}),
 });
 
-/** The grant that replaces one from the day of its revocation, for the same person or another. */
+/** The grant that replaces one from the day of its revocation, for the same person or another. Some end with it. */
 const successorOf = (dice: Dice, grant: Grant, revokedAt: number): Grant => {
   const { who, role, weight, delegatedBy } = grant;
   return {
@@ -35,6 +35,7 @@ const successorOf = (dice: Dice, grant: Grant, revokedAt: number): Grant => {
     ...(weight ? { weight } : {}),
     ...(delegatedBy ? { delegatedBy } : {}),
     ...dice.maybe(0.25, { upTo: dice.pick(50, 100) }),
+    ...dice.maybe(0.12, { revokedAt }),
   };
 };
 
@@ -58,7 +59,7 @@ export const withInstruments = (dice: Dice, record: Company): Company => {
     ...record,
     instruments,
     people: grants,
-    rules: record.rules.map((rule) => (odds(0.6) ? filed(rule, articles) : rule)),
+    rules: record.rules.map((rule) => filed(rule, articles)),
     approvals: record.approvals.map((approval) => filed(approval, second)),
   };
 };
@@ -72,6 +73,17 @@ export const wasListed = (versions: Version[], company: string, { who, role }: G
   );
 
 type Target = { company: string; record: Company; grant: Grant; step: number; versions: Version[] };
+
+/** Revokes a grant with a weight at a step, and gives its quota to somebody who has never held that role. */
+export const transferOf = (dice: Dice, { company, grant, step, versions }: Target): Change => {
+  const base = { do: 'change', company, section: 'people' } as const;
+  const revokedAt = instantOf(step);
+  const successor = successorOf(dice, grant, revokedAt);
+  const add = dice.pick(
+    ...people.map((who) => ({ ...successor, who })).filter((one) => !wasListed(versions, company, one)),
+  );
+  return { ...base, edit: grant.key, set: { revokedAt }, ...(add ? { and: { ...base, add } } : {}) };
+};
 
 /** A change at a step to the revocation or the instruments of a record, mostly those of one grant. */
 export const instrumentChangeOf = (

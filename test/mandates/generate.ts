@@ -1,11 +1,12 @@
 /** Seeded random stories. The model runs along, so that most steps concern an order that is still open. */
 import { type Dice, diceOf, people, powers, themes } from './dice.ts';
 import { approvalOf, isSound, limitsOf, ruleOf, worldFor } from './generate-companies.ts';
-import { instrumentChangeOf, wasListed } from './generate-instruments.ts';
+import { instrumentChangeOf, transferOf, wasListed } from './generate-instruments.ts';
 import { afterStep, type Bank, type Order, openBank, verdictOf, worldOf } from './model-orders.ts';
 import { factsIn } from './model-rules.ts';
 import {
   type Change,
+  type Company,
   changed,
   headOffice,
   type Request,
@@ -36,6 +37,11 @@ const requestOf = (dice: Dice, world: World): Request => {
   };
 };
 
+const isCountedByWeight = ({ rules }: Company): boolean =>
+  rules
+    .flatMap(({ signers = [] }) => signers)
+    .some(({ roles }) => Object.values(roles).some((count) => typeof count === 'object'));
+
 const changeOf = (dice: Dice, bank: Bank, order: Order | undefined, step: number): Change => {
   const { pick, odds, maybe } = dice;
   const world = worldOf(bank);
@@ -49,6 +55,9 @@ const changeOf = (dice: Dice, bank: Bank, order: Order | undefined, step: number
   const involved = record.people.filter(({ who }) => signers.includes(who));
   const grant = pick(...(involved.length > 0 && odds(0.8) ? involved : record.people));
   const { versions } = bank;
+  const holders = record.people.filter(({ weight }) => weight !== undefined);
+  if (holders.length > 0 && isCountedByWeight(record) && odds(0.7))
+    return transferOf(dice, { company, record, grant: pick(...holders), step, versions });
   if (dice.often('instruments', 0.85) || dice.often('revocations', 1) || odds(0.1))
     return instrumentChangeOf(dice, { company, record, grant, step, versions });
   const dated = maybe(0.5, { from: -dice.key() });
@@ -134,7 +143,7 @@ const stepOf = (dice: Dice, bank: Bank, steps: Step[]): Step => {
   const live = bank.orders.filter(({ state }) => state !== 'failed' && state !== 'withdrawn');
   const open = live.filter(({ state }) => state === 'awaiting_signatures');
   const placed = live.at(-1)?.request;
-  if (placed && often('limits', steps.at(-1)?.do === 'place' ? 0.3 : 0.85)) {
+  if (placed && often('limits', steps.at(-1)?.do === 'place' ? 0.5 : 0.85)) {
     const parties =
       odds(0.5) && worldOf(bank)['R'] ? [placed.parties[0] === 'R' ? 'P' : 'R'] : placed.parties;
     return { id, do: 'place', request: { ...placed, parties } };
@@ -144,10 +153,11 @@ const stepOf = (dice: Dice, bank: Bank, steps: Step[]): Step => {
   const order = open.length > 0 ? pick(...open) : undefined;
   if (order && (odds(0.06) || often('limits', 0.1))) return { id, do: 'withdraw', order: order.id };
   const isAfterChange =
-    steps.at(-1)?.do === 'change' && (often('revocations', 0.85) || often('instruments', 0.6));
+    steps.at(-1)?.do === 'change' &&
+    (often('revocations', 0.85) || often('instruments', 0.6) || often('capital', 0.85));
   const former = order && isAfterChange ? formerSignersOf(dice, order, id) : undefined;
   if (former) return former;
-  const isEarly = steps.at(-1)?.do === 'place' && often('revocations', 0.8);
+  const isEarly = steps.at(-1)?.do === 'place' && (often('revocations', 0.8) || often('capital', 0.6));
   const isSigned = steps.at(-1)?.do === 'sign' && (often('revocations', 0.8) || often('instruments', 0.6));
   if (order && !isEarly && !isSigned && odds(0.45)) {
     const wanted = order.parties.flatMap(({ combinations }) => pick(...combinations) ?? order.asked);
@@ -174,7 +184,18 @@ export const storyOf = (seed: number): { story: Story; unspecified: number } => 
   const plainDice = diceOf(seed);
   const favoured = [
     themes[seed % themes.length],
-    plainDice.pick(...themes, 'limits', 'delegation', 'needs', 'needs', 'clauses', 'clauses', 'holdings'),
+    plainDice.pick(
+      ...themes,
+      'limits',
+      'delegation',
+      'needs',
+      'needs',
+      'clauses',
+      'clauses',
+      'holdings',
+      'capital',
+      'delegation',
+    ),
     plainDice.odds(0.35) && plainDice.pick('instruments', 'revocations'),
   ];
   const dice: Dice = {

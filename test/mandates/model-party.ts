@@ -20,8 +20,8 @@ import {
   type Roster,
   rulesOf,
 } from './model-rules.ts';
-import { chainOf, heldOn, type Mandate, type Mandates, type Term } from './model-terms.ts';
-import { type Grant, headOffice, isCompany, type Limit, type Rule, Unspecified } from './story.ts';
+import { chainOf, type Mandate, type Mandates, type Term } from './model-terms.ts';
+import { type Grant, headOffice, isCompany, type Limit, type Rule } from './story.ts';
 
 export type Verdict = 'quorum' | 'undetermined' | 'no_quorum';
 
@@ -72,8 +72,9 @@ const rosterOf = ({ record }: Scope): Roster<Term> => ({
   capital: (role, option) => {
     const grants = record.people.filter((one) => countedRoles(role, option).includes(plain(one.role)));
     const others = option.rule.for ? [] : otherHolders(record);
-    const totalOn = (day: number): number => {
-      const held = heldOn([...grants, ...others], day);
+    const all = [...grants, ...others];
+    const totalAt = (instant: number): number => {
+      const held = all.filter(({ begins, ends }) => begins <= instant && instant < ends);
       const own = held.filter((one) => grants.includes(one));
       const rest = held.filter((one) => !own.some(({ who }) => who === one.who));
       const weights = [...Map.groupBy(rest, ({ who }) => who).values()].map((held) =>
@@ -81,11 +82,8 @@ const rosterOf = ({ record }: Scope): Roster<Term> => ({
       );
       return weights.reduce((sum, weight) => sum + weight, weightOf(own));
     };
-    return Math.max(
-      ...[0, ...[...grants, ...others].map(({ begins }) => Math.floor(begins))]
-        .filter((day) => day <= 0)
-        .map(totalOn),
-    );
+    const changes = all.flatMap(({ begins, ends }) => [begins, ends]);
+    return Math.max(0, ...changes.filter((instant) => instant <= record.now).map(totalAt));
   },
 });
 
@@ -266,12 +264,6 @@ const waysOfOption = (scope: Scope, option: Option): Way[] => {
     if (role !== board && members.some((one) => plain(one.role) !== role)) scope.note('role spelling');
     if (typeof count === 'object' && capital(role, option) > weightOf(members))
       scope.note('capital without a holder');
-    if (
-      typeof count === 'object' &&
-      typeof count.weight === 'string' &&
-      capital(role, option) < weightOf(members)
-    )
-      throw new Unspecified('the capital while both the old and the new holder of a quota are in office');
     const isEnough = (set: Grant[]) =>
       typeof count === 'object'
         ? weightOf(set) >= needed(count.weight, capital(role, option))

@@ -6,8 +6,8 @@ import { type Company, type Entry, type Grant, type Instrument, instantOf, type 
 export type Term = Grant &
   Dates & { source: Term | undefined; begins: number; ends: number; isInOffice: boolean };
 
-/** A record at one instant. */
-export type Mandate = Omit<Company, 'people'> & { people: Term[] };
+/** A record at the instant `now`. */
+export type Mandate = Omit<Company, 'people'> & { people: Term[]; now: number };
 export type Mandates = Record<string, Mandate>;
 
 type Dates = { from: number; until: number; revokedAt: number };
@@ -32,9 +32,6 @@ const compare = (a: number, b: number): number => Number(a > b) - Number(a < b);
 
 export const chainOf = (term: Term | undefined): Term[] => (term ? [term, ...chainOf(term.source)] : []);
 
-const isVoid = (term: Term): boolean =>
-  chainOf(term).some(({ from, until, revokedAt }) => from > until || revokedAt <= from);
-
 const termsOf = (record: Company, now: number): Term[] => {
   const grantsOf = (who: string, role: string): Term[] =>
     record.people.filter((one) => one.who === who && plain(one.role) === plain(role)).map(linked);
@@ -53,13 +50,22 @@ const termsOf = (record: Company, now: number): Term[] => {
     const revokedAt = Math.min(dates.revokedAt, source?.revokedAt ?? Infinity);
     return { ...grant, ...dates, revokedAt, source, begins: dates.from, ends: -Infinity, isInOffice: false };
   };
-  const beginningOf = ({ who, role, from, revokedAt }: Term): number =>
+  const predecessorsOf = ({ key, who, role, weight, from }: Term): Term[] => [
+    ...grantsOf(who, role).filter((other) => other.key !== key),
+    ...record.people
+      .filter((other) => weight !== undefined && other.weight !== undefined)
+      .map(linked)
+      .filter((other) => other.from < from),
+  ];
+  const beginningOf = (term: Term): number =>
     Math.max(
-      from,
-      ...grantsOf(who, role)
+      term.from,
+      ...predecessorsOf(term)
         .map((other) => other.revokedAt)
-        .filter((instant) => Math.floor(instant) === from && instant < revokedAt),
+        .filter((instant) => Math.floor(instant) === term.from && instant <= term.revokedAt),
     );
+  const isVoid = (term: Term): boolean =>
+    chainOf(term).some((one) => one.from > one.until || one.revokedAt <= beginningOf(one));
   const timed = (term: Term): Term => {
     if (isVoid(term)) return term;
     const source = term.source && timed(term.source);
@@ -78,14 +84,6 @@ const termsOf = (record: Company, now: number): Term[] => {
   return record.people.map((grant) => timed(linked(grant)));
 };
 
-/** The terms that count towards the capital of a day. */
-export const heldOn = (terms: Term[], day: number): Term[] => {
-  const held = terms.filter(({ begins, ends }) => begins < ends && Math.floor(begins) <= day && day < ends);
-  const isReplaced = (one: Term) =>
-    Math.floor(one.revokedAt) === day && held.some(({ begins }) => begins >= day && begins > one.begins);
-  return held.filter((one) => !isReplaced(one));
-};
-
 /** The records at a step. A revoked rule or approval counts as one that ended yesterday. */
 export const mandatesAt = (world: World, step: number): Mandates => {
   const now = instantOf(step);
@@ -97,6 +95,7 @@ export const mandatesAt = (world: World, step: number): Mandates => {
     const { rules, approvals } = record;
     return {
       ...record,
+      now,
       people: termsOf(record, now),
       rules: rules.map(dated),
       approvals: approvals.map(dated),

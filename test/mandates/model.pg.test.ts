@@ -4,7 +4,7 @@ import { featuresOf } from './coverage.ts';
 import { storyOf } from './generate.ts';
 import { disagreements, seedsFrom } from './trial.ts';
 
-// These seeds reach every feature in the coverage check.
+// If a feature is too rare in these stories, make the generator produce it more often.
 const [first, count] = [172, 99];
 
 test('real orders agree with the reference model on random mandates and histories', async () => {
@@ -36,6 +36,7 @@ test('each feature has an effect in at least four of those stories', () => {
       'revoked in the past',
       'revocation undone',
       'replacement',
+      'signature before a quota transfer',
       'signature after a revocation',
       'signature reported after a revocation',
     ],
