@@ -75,6 +75,18 @@ describe('after a signature', () => {
       'changed_after',
       () => addField(once, `/FT /Sig /Rect [${free.join(' ')}]`),
     ],
+    ...['/T (Kid)', ''].map((name): [string, CheckCode, () => Buffer] => [
+      `a visible parent of an empty ${name ? 'field' : 'widget'}`,
+      'changed_after',
+      () => {
+        const parent = nextObject(once);
+        return updatePdf(once, {
+          ...withField(once, parent),
+          [parent]: `<< /Subtype /Widget /FT /Sig /T (New) /Rect [${free.join(' ')}] /Kids [${parent + 1} 0 R] >>`,
+          [parent + 1]: `<< ${name} /Parent ${parent} 0 R >>`,
+        });
+      },
+    ]),
     [
       'a second field with the same signature',
       'changed_after',

@@ -195,7 +195,8 @@ export const compareRevisions = (
   };
   run(walk);
   const touched = [...added, ...filled].map((field) => {
-    const shown = field.widgets.filter((widget) => isVisible(later, widget));
+    // A page can list a field's ancestors as annotations too.
+    const shown = [...field.path, ...field.widgets].filter((part) => isVisible(later, part));
     // Many small appearances could add up to a page of new content.
     if (walk.placed.filter(({ widget }) => shown.includes(widget)).length > walk.pages.size)
       throw changed('shows one signature more often than once for each page');
