@@ -2861,6 +2861,9 @@ export type PdfSignature = {
   signedAt: string | null;
   timeSource: 'timestamp' | 'claimed';
   claimedAt?: string;
+  undated?: true;
+  revokedAt?: string;
+  digest?: string;
   field: string;
   certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;
 };
@@ -2876,6 +2879,7 @@ export type SignedDocument = {
   receivedAt: string;
   match: 'matches' | 'confirmed' | 'unconfirmed';
   confirmedBy: string | null;
+  otherOrders: (string | null)[];
   check: {
     status: 'valid' | 'invalid' | 'indeterminate';
     code:

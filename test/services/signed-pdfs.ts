@@ -84,6 +84,8 @@ export const withField = (pdf: Buffer, field: number): Record<number, string> =>
 export type SignOptions = CmsOptions & {
   /** The claimed time; now by default. */
   at?: Date;
+  /** Leaves the zone out of the claimed time. */
+  local?: boolean;
   /** Makes the signature visible. */
   rect?: readonly number[];
   /** The object number of an empty field to sign, instead of a new field. */
@@ -130,7 +132,10 @@ const addSignature = (
 /** Signs a PDF in an incremental update. */
 export const signPdf = (pdf: Buffer, signer: Identity, options: SignOptions = {}): Buffer => {
   const { at = new Date(), subFilter = 'ETSI.CAdES.detached', certify } = options;
-  const time = at.toISOString().replaceAll(/[-:T]|\.\d+/g, '');
+  const time = at
+    .toISOString()
+    .replaceAll(/[-:T]|\.\d+/g, '')
+    .slice(0, options.local ? -1 : undefined);
   const reference = certify
     ? `/Reference [<< /TransformMethod /DocMDP /TransformParams << /P ${certify} >> >>]`
     : '';

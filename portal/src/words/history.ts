@@ -75,7 +75,7 @@ const eventLine = ({ type, at, by, name, detail }: Order['timeline'][number]): L
     case 'document_received':
       return { at, text: `${who} enviou um PDF assinado` };
     case 'certificate_revoked':
-      return { at, text: 'Uma assinatura deixou de contar: o certificado foi revogado' };
+      return { at, text: 'Uma assinatura deixou de contar: o certificado foi revogado ou não é mais aceito' };
     case 'document_confirmed':
       return { at, text: `${who} confirmou que o PDF é o contrato da ordem` };
     case 'reminded':

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { authorityWords } from './signed-pdf.ts';
+import { authorityWords, doubtWords } from './signed-pdf.ts';
 
 it('says in the headline that a sufficient authority rests on an assumption', () => {
   const wordsIf = (beforeRecord: boolean) =>
@@ -18,4 +18,11 @@ it('says in the headline that a sufficient authority rests on an assumption', ()
     title: expect.stringContaining('se já exercia o cargo'),
     details: [expect.stringContaining('Supôs-se')],
   });
+});
+
+it('tells a reviewer which orders already have a signature', () => {
+  const check = { status: 'valid' as const, code: 'valid' as const, reason: '', caveats: [], signatures: [] };
+  expect(doubtWords({ check, standings: [], otherOrders: ['A1', null] })).toContain(
+    'já foi usada em uma ordem de outra área e na ordem A1.',
+  );
 });

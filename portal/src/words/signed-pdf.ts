@@ -66,6 +66,27 @@ export const standingWords = (
   };
 };
 
+/** Says why a signed PDF awaits a person's confirmation. */
+export const doubtWords = ({
+  otherOrders,
+  check,
+  standings,
+}: Pick<SignedDocument, 'otherOrders' | 'check' | 'standings'>): string => {
+  const orders = new Set(otherOrders.map((key) => (key ? `na ordem ${key}` : 'em uma ordem de outra área')));
+  const causes = [
+    orders.size > 0 &&
+      `Uma assinatura deste arquivo já foi usada ${together([...orders])}. Confirme só se o documento cobrir também este ato e este valor.`,
+    check.signatures.some(({ undated }) => undated) &&
+      'Uma assinatura não declara a data, e pode ser anterior à ordem.',
+  ].filter(Boolean);
+  return [
+    ...(causes.length > 0 ? causes : ['Não foi possível comparar o arquivo com o contrato.']),
+    ...(standings.includes('not_valid')
+      ? ['Uma assinatura que não é válida pode ter acrescentado algo à página.']
+      : []),
+  ].join(' ');
+};
+
 const knownCaveats = Object.entries({
   'Revocation was not checked': 'faltam listas de revogação, e um certificado pode ter sido revogado.',
   'A later signature is visible': 'o que uma assinatura visível mostra não foi examinado.',

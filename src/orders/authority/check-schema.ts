@@ -30,6 +30,15 @@ export const pdfCheckSchema = z.object({
           .string()
           .optional()
           .describe('The time that the signer claims, if the timestamp is over five minutes later.'),
+        undated: z
+          .literal(true)
+          .optional()
+          .describe('Set if the signer states no time, or one without a zone.'),
+        revokedAt: z.string().optional().describe('Set with the codes `revoked` and `revoked_since`.'),
+        digest: z
+          .string()
+          .optional()
+          .describe('The SHA-256 of the signed bytes, if the signature can be read.'),
         field: z.string(),
         certificate: z
           .object({ sha256: z.string(), issuer: z.string().nullable(), expiresAt: z.string() })

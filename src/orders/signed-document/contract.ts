@@ -8,7 +8,7 @@ import { insertPaper, type OpenedOrder, type PaperDeps } from '../signing/papers
 import { clockSkewMs } from '../signing/signatures.ts';
 import { assertAwaiting, readSigning, type SigningRow } from '../signing/state.ts';
 import type { OrderView } from '../view/view.ts';
-import { readContractHash, readVerdicts } from './store.ts';
+import { readContract, readVerdicts } from './store.ts';
 
 /** Inspects an upload. @throws Problem `validation-failed` unless it starts like a PDF */
 export const checkPdfUpload = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } => {
@@ -57,11 +57,16 @@ export const attachContract = async (
   await transaction(deps.db, async (tx) => {
     const order = await readSigning(tx, orderKey, { lock: true });
     if (!order) throw new Problem('not-found', `No such order: ${orderKey}.`);
-    const named = await readContractHash(tx, orderKey);
-    if (named !== undefined && named !== sha256)
+    const named = await readContract(tx, orderKey);
+    if (named !== undefined && named.sha256 !== sha256)
       throw conflict(
         'other_contract',
-        `The order's contract has the SHA-256 ${named}, and this file ${sha256}. For another contract, create another order.`,
+        `The order's contract has the SHA-256 ${named.sha256}, and this file ${sha256}. For another contract, create another order.`,
+      );
+    if (named !== undefined && named.length !== size)
+      throw conflict(
+        'other_contract',
+        `The order gives its contract ${named.length} bytes, but the file with that SHA-256 has ${size}, so no signed copy can match. Create the order again with that length.`,
       );
     if (named === undefined) {
       await assertUnsigned(tx, order);

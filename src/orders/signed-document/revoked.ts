@@ -1,7 +1,9 @@
 import { readContent } from '../../mandates/mandates.ts';
-import type { Tx } from '../../platform/postgres/pool.ts';
+import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { PdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
 import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
+import { overall } from '../../platform/signed-pdf/overall.ts';
+import { outcome } from '../../platform/signed-pdf/refusal.ts';
 import type { PdfVerdict } from '../authority/check-schema.ts';
 import type { Actor } from '../model.ts';
 import { recordEvent } from '../signing/close.ts';
@@ -9,14 +11,34 @@ import type { PaperDeps } from '../signing/papers.ts';
 import { scheduleSignatureCheck } from '../signing/signatures.ts';
 import type { SigningRow } from '../signing/state.ts';
 import { signingTimeOf } from './standings.ts';
-import { readVerdicts, writeVerdict } from './store.ts';
+import { readRevocations, readVerdicts, writeVerdict } from './store.ts';
 
 /** Today's verdicts on an order's stored PDFs, by their SHA-256. */
 export type Rechecks = ReadonlyMap<string, PdfVerdict>;
 
 const isValid = ({ status }: CheckedSignature): boolean => status === 'valid';
-const isRevoked = (signature: CheckedSignature | undefined): signature is CheckedSignature =>
-  signature?.code === 'revoked' || signature?.code === 'revoked_since';
+
+/** Revoked, or its authority was removed from the trust store. An expired authority may leave the store routinely. */
+const isWithdrawn = ({ code, revokedAt, certificate }: CheckedSignature, now: Date): boolean =>
+  revokedAt !== undefined || (code === 'untrusted' && Date.parse(certificate?.expiresAt ?? '') > +now);
+
+/** Applies the revocations that stored verdicts record, since the CRL that showed them may be missing today. */
+export const withKnownRevocations = async (db: Db, check: PdfVerdict): Promise<PdfVerdict> => {
+  const certificates = check.signatures
+    .filter(isValid)
+    .flatMap(({ certificate }) => certificate?.sha256 ?? []);
+  const known = await readRevocations(db, certificates);
+  const signatures = check.signatures.map((one) => {
+    const at = known.get(one.certificate?.sha256 ?? '');
+    const cameFirst = one.timeSource === 'timestamp' && Date.parse(one.signedAt ?? '') < Number(at);
+    if (!at || !isValid(one) || cameFirst) return one;
+    const revokedAt = at.toISOString().replace('.000Z', 'Z');
+    const reason = `An earlier check found the certificate revoked on ${revokedAt.slice(0, 10)}, and no trusted timestamp shows that the signature came first.`;
+    return { ...one, ...outcome('revoked_since', reason), revokedAt };
+  });
+  const isSame = signatures.every((one, index) => one === check.signatures[index]);
+  return isSame ? check : { ...check, ...overall(signatures), signatures };
+};
 
 /** Checks the stored PDFs of an open order again, since a CRL may have been published. Not for a transaction. */
 export const recheckStored = async (
@@ -28,13 +50,16 @@ export const recheckStored = async (
   if (state !== 'awaiting_signatures') return rechecks;
   for (const { sha256, check } of await readVerdicts(db, orderKey))
     if (check.signatures.some(isValid))
-      rechecks.set(sha256, await checkPdf(await readContent(store, sha256), { caller }));
+      rechecks.set(
+        sha256,
+        await withKnownRevocations(db, await checkPdf(await readContent(store, sha256), { caller })),
+      );
   return rechecks;
 };
 
 /**
- * Takes the signatures whose certificates turned out to be revoked from a locked, open order, and corrects their
- * verdicts. An expired certificate changes nothing. Returns whether the order's signatures must be checked.
+ * Takes the signatures whose certificates turned out to be revoked or no longer trusted from a locked, open order, and
+ * corrects their verdicts. An expired certificate changes nothing. Returns whether the order's signatures must be checked.
  */
 export const dropRevoked = async (
   tx: Tx,
@@ -50,7 +75,7 @@ export const dropRevoked = async (
     const today = rechecks.get(sha256);
     const signatures = check.signatures.map((one, index) => {
       const again = today?.signatures[index];
-      return isValid(one) && isRevoked(again) ? again : one;
+      return isValid(one) && again && isWithdrawn(again, by.at) ? again : one;
     });
     const revoked = check.signatures.filter((one, index) => one !== signatures[index]);
     if (!today || revoked.length === 0) continue;

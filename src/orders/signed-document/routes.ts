@@ -71,7 +71,7 @@ const addUploads = (app: App, deps: SignedDocumentDeps): void => {
         operationId: 'uploadSignedDocument',
         summary: "Report a signed PDF's valid signatures to an order",
         description:
-          "Keeps the file and the verdict. A PDF that differs from the order's contract is refused. If the match cannot be established, nothing counts until a person confirms it. The request can be repeated. At most 20 MB.",
+          "Keeps the file and the verdict. A PDF that differs from the order's contract is refused. If the match cannot be established, or another order has one of its signatures, nothing counts until a person confirms it. The request can be repeated. At most 20 MB.",
       },
       { serialPerClient: true },
     ),

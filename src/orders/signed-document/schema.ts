@@ -29,6 +29,11 @@ const signedDocumentSchema = z
         "Whether the file is the order's contract: by its hash, by a person's word, or not known yet.",
       ),
     confirmedBy: z.string().nullable(),
+    otherOrders: z
+      .array(z.string().nullable())
+      .describe(
+        'The orders that already have a signature which awaits confirmation here. Null for one of another area.',
+      ),
     check: pdfCheckSchema,
     standings: z
       .array(z.enum([...standings]))
@@ -43,6 +48,7 @@ const example: SignedDocument = {
   receivedAt: documentExample.uploadedAt,
   match: 'matches',
   confirmedBy: null,
+  otherOrders: [],
   check: pdfCheckExample,
   standings: ['counts'],
 };

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
@@ -18,8 +18,15 @@ import type { SignedDocument } from './schema.ts';
 const authority = testAuthority();
 const [anaCpf, biaCpf] = [cpfNumber(1), cpfNumber(2)];
 const [ana, bia] = [authority.person('ANA REIS', anaCpf), authority.person('BIA LUZ', biaCpf)];
-const contract = contractPdf();
-const named = { sha256: hash('sha256', contract), length: contract.length };
+let contract: Buffer;
+let named: { sha256: string; length: number };
+// A signature counts by itself only once, so tests share no contract.
+beforeEach(({ task }) => {
+  contract = contractPdf([`CONTRATO ${task.id}`]);
+  named = { sha256: hash('sha256', contract), length: contract.length };
+});
+/** Signs as another tool would, so that the bytes differ from those of a signature in the same second. */
+const otherTool = { subFilter: 'adbe.pkcs7.detached' };
 const signedByBoth = (pdf: Buffer): Buffer => signPdf(signPdf(pdf, ana), bia);
 
 let desk: MandatesDesk;
@@ -67,6 +74,11 @@ describe("an order's contract", () => {
       body: { reason: 'other_contract' },
     });
     expect((await send(orderKey, contract, 'contract')).body.contract).toEqual(named);
+  });
+
+  it('is refused if the order gives it another length', async () => {
+    const orderKey = await newOrder({ contract: { ...named, length: named.length + 1 } });
+    expect((await send(orderKey, contract, 'contract')).body.reason).toBe('other_contract');
   });
 
   it.skipIf(!hasPoppler)("is shown by its hash in the order's PDF", async () => {
@@ -169,7 +181,7 @@ describe('a signed PDF', () => {
     await new Promise((resolve) => setTimeout(resolve, 1_000));
     const timestamp = { by: authority.tsa, at: new Date() };
     const withTimestamps = signPdf(signPdf(contract, ana, { timestamp }), bia, { timestamp });
-    const withClaims = signedByBoth(contract);
+    const withClaims = signPdf(signPdf(contract, ana, otherTool), bia);
     await storeCompany(cnpj, [biaCpf]);
     expect((await send(stamped, withTimestamps)).body.signingState).toBe('signed');
     expect((await send(claimed, withClaims)).body).toMatchObject({
@@ -189,6 +201,7 @@ describe('a signed PDF', () => {
 
   it('is found by the CPF of any signer, and is deleted with its order', async () => {
     const orderKey = await newOrder({});
+    await send(await newOrder(), contract, 'contract');
     const stranger = cpfNumber(77);
     const pdf = signPdf(contract, authority.person('CAIO DIAS', stranger));
     await send(orderKey, pdf);
@@ -201,6 +214,39 @@ describe('a signed PDF', () => {
     const kept = await Array.fromAsync(store.list('mandates/documents/'), ({ key }) => key.slice(-64));
     expect(kept).toContain(named.sha256);
     expect(kept).not.toContain(hash('sha256', pdf));
+  });
+});
+
+describe('a signature that may have been given for another order', () => {
+  it('signs only the first of two simultaneous orders, and the second once a person confirms it', async () => {
+    const orders = [await newOrder(), await newOrder({ contract: named, amountCents: 900_000_000 })];
+    const pdf = signedByBoth(contract);
+    const tokens = [await desk.own(), await desk.own('orders:write orders:read')];
+    const answers = await Promise.all(orders.map((key, n) => send(key, pdf, undefined, tokens[n])));
+    const [first = '', second = ''] =
+      answers[0]?.body.signingState === 'signed' ? orders : orders.toReversed();
+    const copy = timestampPdf(pdf, authority.tsa, inDays(0));
+    expect((await send(second, copy)).body.signing?.signatures).toEqual([]);
+    const waiting = { match: 'unconfirmed', otherOrders: [first] };
+    expect(await listed(second)).toMatchObject([waiting, waiting]);
+    expect((await confirm(second, pdf, await reviewer())).body.signingState).toBe('signed');
+    expect((await send(first, copy)).body.signedDocument).toMatchObject({
+      match: 'matches',
+      otherOrders: [],
+    });
+  });
+
+  it('does not hold up new signatures on the same contract', async () => {
+    await send(await newOrder(), signedByBoth(contract));
+    const again = signPdf(signPdf(contract, ana, otherTool), bia);
+    expect((await send(await newOrder(), again)).body.signingState).toBe('signed');
+  });
+
+  it('waits for a person if it is undated, even with a new timestamp', async () => {
+    const orderKey = await newOrder();
+    const old = signPdf(contract, ana, { at: inDays(-300), local: true });
+    for (const pdf of [old, timestampPdf(old, authority.tsa, inDays(0))])
+      expect((await send(orderKey, pdf)).body.signedDocument.standings).toEqual(['awaits_confirmation']);
   });
 });
 
@@ -281,6 +327,7 @@ describe('a change of the trust store', () => {
     const first = signPdf(contract, stolen);
     const both = signPdf(first, bia);
     for (const key of [orderKey, alone]) await send(key, first);
+    expect((await confirm(alone, first, await reviewer())).body.signing?.signatures).toHaveLength(1);
     await send(waiting, both);
     const crl = crlOf(authority.ca, { revoked: [{ identity: stolen, at: inDays(-2) }] });
     await replaceTrust(authority.trustPem + pem('X509 CRL', crl));
@@ -292,6 +339,36 @@ describe('a change of the trust store', () => {
       signedDocument: { standings: ['not_valid', 'counts'] },
     });
     expect((await send(orderKey, signPdf(contract, ana))).body.signingState).toBe('signed');
+  });
+
+  it('keeps a revocation whose CRL is gone, except for a signature with an earlier timestamp', async () => {
+    const [orderKey, other] = [await newOrder(), await newOrder()];
+    await desk.db.query(
+      `UPDATE envelopes SET data_criacao = now() - interval '3 days' WHERE envelope_id = $1`,
+      [other],
+    );
+    const stolen = authority.person('ANA REIS', anaCpf);
+    const pdf = signPdf(signPdf(contract, stolen), bia);
+    const crl = crlOf(authority.ca, { revoked: [{ identity: stolen, at: inDays(-1) }] });
+    await replaceTrust(authority.trustPem + pem('X509 CRL', crl));
+    await send(orderKey, pdf);
+    await replaceTrust(authority.trustPem);
+    expect((await send(orderKey, pdf)).body.signedDocument.standings).toEqual(['not_valid', 'counts']);
+    const codeOf = async (file: Buffer) => (await send(other, file)).body.signedDocument.check.code;
+    expect(await codeOf(signPdf(contract, stolen, otherTool))).toBe('revoked_since');
+    const at = inDays(-2);
+    expect(await codeOf(signPdf(contract, stolen, { at, timestamp: { by: authority.tsa, at } }))).toBe(
+      'valid',
+    );
+  });
+
+  it("takes a removed root's signature from an open order", async () => {
+    const [orderKey, removed] = [await newOrder(), testAuthority()];
+    await replaceTrust(authority.trustPem + removed.trustPem);
+    const { body } = await send(orderKey, signPdf(contract, removed.person('ANA REIS', anaCpf)));
+    expect(body.signedDocument.standings).toEqual(['counts']);
+    await replaceTrust(authority.trustPem);
+    expect((await send(orderKey, signPdf(contract, bia))).body.signingState).toBe('awaiting_signatures');
   });
 
   it('gives 503 while it cannot be read', async () => {

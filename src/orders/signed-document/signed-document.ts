@@ -15,10 +15,11 @@ import { recordSignatures } from '../signing/signatures.ts';
 import { assertAwaiting, readSigning, type SigningRow } from '../signing/state.ts';
 import type { OrderView } from '../view/view.ts';
 import { checkPdfUpload, predatesNaming } from './contract.ts';
-import { dropRevoked, recheckStored } from './revoked.ts';
+import { mayBeReused, usesElsewhere } from './reuse.ts';
+import { dropRevoked, recheckStored, withKnownRevocations } from './revoked.ts';
 import type { SignedDocument } from './schema.ts';
-import { belongsToOrder, omissionOf, provenTimeOf, signingTimeOf, standingsOf } from './standings.ts';
-import { readContractHash, readVerdict, readVerdicts, writeConfirmation, writeVerdict } from './store.ts';
+import { belongsToOrder, provenTimeOf, reportableOf, signingTimeOf, standingsOf } from './standings.ts';
+import { readContract, readVerdict, readVerdicts, writeConfirmation, writeVerdict } from './store.ts';
 
 export type SignedDocumentDeps = CertifyingDeps & PaperDeps & { checkPdf: PdfChecker };
 
@@ -39,15 +40,13 @@ const reportStored = async (
   const verdict = await readVerdict(tx, order.orderKey, sha256);
   if (!verdict) throw new Problem('not-found', 'The order has no such signed document.');
   if (!belongsToOrder(verdict)) return false;
-  const { check, receivedAt } = verdict;
-  const signatures = check.signatures
-    .filter((signer) => omissionOf(signer, receivedAt, order) === null)
-    .map((signer) => ({
-      document: signer.cpf as string,
-      signedAt: signingTimeOf(signer, receivedAt),
-      paper: sha256,
-      receivedAt: provenTimeOf(signer, receivedAt),
-    }));
+  const { receivedAt } = verdict;
+  const signatures = reportableOf(verdict, order).map((signer) => ({
+    document: signer.cpf as string,
+    signedAt: signingTimeOf(signer, receivedAt),
+    paper: sha256,
+    receivedAt: provenTimeOf(signer, receivedAt),
+  }));
   return signatures.length > 0 && recordSignatures(deps, tx, order, { signatures }, actor);
 };
 
@@ -56,7 +55,8 @@ const validCount = ({ signatures }: PdfVerdict): number =>
 
 /**
  * Checks a signed PDF, and commits the file, its verdict and its valid signatures together. The signatures are
- * reported only if the file is the order's contract plus signatures; if that is unknown, they wait for a person.
+ * reported only if the file is the order's contract plus signatures; if that is unknown, or they may have been given
+ * for another order, they wait for a person.
  * The same file again replaces its verdict only if more signatures are now valid, as after a correction of the trust
  * store. Returns the file's SHA-256.
  * @throws Problem `validation-failed` if the file is no PDF or differs from the contract; `conflict`
@@ -72,7 +72,7 @@ export const receiveSignedDocument = async (
   const actor = actorOf(reader);
   const [opened, caller] = [await readSignable(deps.db, orderKey), callerKey(reader.principal)];
   const receivedAt = deps.clock();
-  const { original, ...check } = await deps.checkPdf(bytes, { caller, original: contract });
+  const { original, ...found } = await deps.checkPdf(bytes, { caller, original: contract });
   if (original === 'differs') {
     const entry = { by: actor.author, resource: orderKey, areaId, requestId: actor.requestId };
     await recordAudit(deps.db, {
@@ -92,18 +92,21 @@ export const receiveSignedDocument = async (
       },
     );
   }
-  const matches = original === 'matches' && !predatesNaming(check, timeline);
+  const check = await withKnownRevocations(deps.db, found);
+  const isContract = original === 'matches' && !predatesNaming(check, timeline);
   const rechecks = await recheckStored(deps, opened, caller);
   await putContent(deps, sha256, bytes);
   const needsCheck = await transaction(deps.db, async (tx) => {
     const order = await readSignable(tx, orderKey, { lock: true });
-    if ((await readContractHash(tx, orderKey)) !== contract?.sha256)
+    if ((await readContract(tx, orderKey))?.sha256 !== contract?.sha256)
       throw new Problem('conflict', "The order's contract was attached meanwhile. Send the file again.");
     const at = deps.clock();
     await insertPaper(tx, orderKey, { ...file, isScan: false, author: actor.author, at });
     const hasDropped = await dropRevoked(tx, order, rechecks, { ...actor, at });
     const before = await readVerdict(tx, orderKey, sha256);
     if (!before || validCount(check) > validCount(before.check)) {
+      const reportable = reportableOf({ check, receivedAt: before?.receivedAt ?? receivedAt }, order);
+      const matches = isContract && !(await mayBeReused(tx, orderKey, reportable));
       await writeVerdict(tx, orderKey, { sha256, receivedAt, check, matches });
       const event = { type: 'document_received', action: 'order.document', at };
       await recordEvent(tx, order, { ...event, detail: { sha256, status: check.status }, ...actor });
@@ -147,7 +150,10 @@ export const confirmSignedDocument = async (
 };
 
 /** An order's contract file and signed PDFs. */
-export const listSignedDocuments = async (db: Db, { orderKey, createdAt, contract, signing }: OrderView) => {
+export const listSignedDocuments = async (
+  db: Db,
+  { orderKey, areaId, createdAt, contract, signing }: OrderView,
+) => {
   const verdicts = await readVerdicts(db, orderKey);
   const files = new Map(
     (await listPapers(db, orderKey)).map(({ signers: _, ...file }) => [file.sha256, file]),
@@ -156,13 +162,24 @@ export const listSignedDocuments = async (db: Db, { orderKey, createdAt, contrac
     createdAt: new Date(createdAt),
     deadline: signing?.deadline ? new Date(signing.deadline) : null,
   };
-  const items = verdicts.flatMap((verdict): SignedDocument[] => {
+  const items: SignedDocument[] = [];
+  for (const verdict of verdicts) {
     const { sha256, receivedAt, check, matches, confirmedBy } = verdict;
     const file = files.get(sha256);
-    if (!file) return [];
-    const match = matches ? 'matches' : confirmedBy === null ? 'unconfirmed' : 'confirmed';
-    const standings = standingsOf(verdict, period, signing?.signatures ?? []);
-    return [{ ...file, receivedAt: receivedAt.toISOString(), match, confirmedBy, check, standings }];
-  });
+    if (!file) continue;
+    const uses = belongsToOrder(verdict)
+      ? []
+      : await usesElsewhere(db, orderKey, reportableOf(verdict, period));
+    const others = new Map(uses.map((use) => [use.orderKey, use.areaId === areaId ? use.orderKey : null]));
+    items.push({
+      ...file,
+      receivedAt: receivedAt.toISOString(),
+      match: matches ? 'matches' : confirmedBy === null ? 'unconfirmed' : 'confirmed',
+      confirmedBy,
+      otherOrders: [...others.values()],
+      check,
+      standings: standingsOf(verdict, period, signing?.signatures ?? []),
+    });
+  }
   return { contract: files.get(contract?.sha256 ?? '') ?? null, items };
 };

@@ -32,6 +32,12 @@ export const omissionOf = (
   return proven && deadline && proven >= deadline ? 'after_deadline' : null;
 };
 
+/** The signatures of a PDF that an order takes if the file belongs to it. */
+export const reportableOf = (
+  { check, receivedAt }: Pick<StoredVerdict, 'check' | 'receivedAt'>,
+  period: SigningPeriod,
+) => check.signatures.filter((signer) => omissionOf(signer, receivedAt, period) === null);
+
 /** Whether the file is known to be the order's contract. */
 export const belongsToOrder = ({ matches, confirmedBy }: StoredVerdict): boolean =>
   matches || confirmedBy !== null;

@@ -58,10 +58,50 @@ export const writeConfirmation = async (
   return rowCount === 1;
 };
 
-export const readContractHash = async (db: Db, orderKey: string): Promise<string | undefined> => {
-  const { rows } = await db.query<{ sha256: string | null }>(
-    `SELECT pedido->'contract'->>'sha256' AS sha256 FROM envelopes WHERE envelope_id = $1`,
+type Contract = { sha256: string; length: number };
+
+export const readContract = async (db: Db, orderKey: string): Promise<Contract | undefined> => {
+  const { rows } = await db.query<{ contract: Contract | null }>(
+    `SELECT pedido->'contract' AS contract FROM envelopes WHERE envelope_id = $1`,
     [orderKey],
   );
-  return rows[0]?.sha256 ?? undefined;
+  return rows[0]?.contract ?? undefined;
+};
+
+/** The earliest revocation that a verdict of any order records, by the certificate's SHA-256. */
+export const readRevocations = async (
+  db: Db,
+  certificates: readonly string[],
+): Promise<Map<string, Date>> => {
+  const { rows } = await db.query<{ sha256: string; at: Date }>(
+    `SELECT c.sha256, min((s->>'revokedAt')::timestamptz) AS at
+     FROM unnest($1::text[]) AS c (sha256)
+     JOIN documentos_assinados d ON d.verificacao->'signatures'
+       @> jsonb_build_array(jsonb_build_object('certificate', jsonb_build_object('sha256', c.sha256)))
+     JOIN jsonb_array_elements(d.verificacao->'signatures') s ON s->'certificate'->>'sha256' = c.sha256
+     WHERE s ? 'revokedAt' GROUP BY c.sha256`,
+    [certificates],
+  );
+  return new Map(rows.map(({ sha256, at }) => [sha256, at]));
+};
+
+/** An order to which a signature was reported. A signature is identified by its bytes and its signer. */
+export type SignatureUse = { signature: string; orderKey: string; areaId: string };
+
+export const readSignatureUses = async (
+  db: Db,
+  signatures: PdfVerdict['signatures'],
+): Promise<SignatureUse[]> => {
+  const { rows } = await db.query<SignatureUse>(
+    `SELECT DISTINCT s.digest || s.cpf AS signature, e.envelope_id AS "orderKey", e.area_id AS "areaId"
+     FROM unnest($1::text[], $2::text[]) AS s (digest, cpf)
+     JOIN documentos_assinados d ON d.verificacao->'signatures'
+       @> jsonb_build_array(jsonb_build_object('digest', s.digest, 'cpf', s.cpf, 'status', 'valid'))
+     JOIN envelopes e USING (envelope_id)
+     WHERE (d.confere OR d.confirmado_por IS NOT NULL)
+       AND EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND a.documento = s.cpf)
+     ORDER BY "orderKey"`,
+    [signatures.map(({ digest }) => digest), signatures.map(({ cpf }) => cpf)],
+  );
+  return rows;
 };

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { afterAll, describe, expect, it } from 'vitest';
 import { ZipFile } from 'yazl';
 import { runMutations } from '../../../test/services/pdf-mutations.ts';
-import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
+import { contractPdf, signPdf, withCrls } from '../../../test/services/signed-pdfs.ts';
 import {
   crlOf,
   der,
@@ -124,6 +124,11 @@ it('fetches a CRL only on request, within the allowed networks, and for a truste
   );
   expect(server.requests).toEqual([]);
   expect([(await fetching(pdf)).code, (await fetching(pdf)).code]).toEqual(['revoked', 'revoked']);
+  const withOlderCrls = withCrls(pdf, [
+    ...trust.crls.slice(0, 1).map((one) => Buffer.from(one)),
+    crlOf(ca, { from: inDays(-5) }),
+  ]);
+  expect((await fetching(withOlderCrls)).code).toBe('revoked');
   expect(server.requests).toEqual(['/ca.crl']);
 });
 

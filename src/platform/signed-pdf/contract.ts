@@ -53,6 +53,12 @@ export type CheckedSignature = Outcome &
      * signature, so it was made at some time between the two.
      */
     claimedAt?: string | undefined;
+    /** Set if the signer states no time, or one without a zone, so that the signature may be of any age. */
+    undated?: true | undefined;
+    /** Set with the codes `revoked` and `revoked_since`. */
+    revokedAt?: string | undefined;
+    /** The SHA-256 of the signed bytes. It is the same in any copy or later revision of the file. */
+    digest?: string | undefined;
     /** The name of the signature's form field. */
     field: string;
     certificate: { sha256: string; issuer: string | null; expiresAt: string } | null;

@@ -5,6 +5,7 @@ import { type SignatureField, signaturesOf } from './document/fields.ts';
 import { type Update, updatesAfter } from './document/history.ts';
 import { loadRevision, type Revision } from './document/revision.ts';
 import { resetDecodingBudget } from './document/stream-decoding.ts';
+import { overall } from './overall.ts';
 import { bufferOf } from './pki/asn1.ts';
 import { type Certificate, isSelfSigned, readCertificate } from './pki/certificate.ts';
 import type { Validation } from './pki/chain.ts';
@@ -52,13 +53,12 @@ const validationOf = (
     ...embedded.flatMap((cms) => cms.certificates),
     ...readable(inDss('Certs'), readCertificate),
   ];
+  const embeddedCrls = readable([...inDss('CRLs'), ...embedded.flatMap(({ crls }) => crls)], readCrl);
   return {
     anchors: new Set(stored.filter(({ isAnchor }) => isAnchor).map(({ certificate }) => certificate.sha256)),
     certificates: [...new Map(certificates.map((one) => [one.sha256, one])).values()],
-    crls: readable(
-      [...(trust?.crls ?? []), ...inDss('CRLs'), ...embedded.flatMap(({ crls }) => crls)],
-      readCrl,
-    ),
+    crls: [...readable(trust?.crls ?? [], readCrl), ...embeddedCrls],
+    embeddedCrls: new Set(embeddedCrls),
     now,
     requireRevocation,
     wantedCrls: new Set(),
@@ -90,19 +90,6 @@ const checkEntries = (entries: readonly Entry[], updates: readonly Update[], val
     else proofs.push({ at: timestamp.info.genTime, caveats: trusted, end: field.end });
   }
   return { signatures, caveats, broken };
-};
-
-const overall = (signatures: readonly CheckedSignature[], broken: Outcome | undefined): Outcome => {
-  const worst =
-    signatures.find(({ status }) => status === 'invalid') ??
-    signatures.find(({ status }) => status !== 'valid');
-  if (worst) return outcome(worst.code, `Signature ${signatures.indexOf(worst) + 1}: ${worst.reason}`);
-  if (signatures.length === 0)
-    return outcome('unsigned', 'The PDF has no digital signature. A name or an image on a page is not one.');
-  if (broken) return broken;
-  return signatures.some(({ holder }) => holder === 'person')
-    ? outcome('valid', 'Every signature is valid.')
-    : outcome('valid', "Every signature is valid, but none is a person's: they count for nobody.");
 };
 
 /** @param unproven the fields whose signatures are not valid: nobody answers for what their appearances show */

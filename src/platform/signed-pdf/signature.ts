@@ -2,6 +2,7 @@ import type { CheckedSignature, Holder } from './contract.ts';
 import { signedPartsOf } from './document/byte-range.ts';
 import type { SignatureField } from './document/fields.ts';
 import type { Update } from './document/history.ts';
+import { digestOf } from './pki/algorithms.ts';
 import { encodingOf } from './pki/asn1.ts';
 import {
   allowsUsage,
@@ -11,7 +12,7 @@ import {
   pathLengthOf,
   purposesOf,
 } from './pki/certificate.ts';
-import { type Validation, validateCertificate } from './pki/chain.ts';
+import { Revoked, type Validation, validateCertificate } from './pki/chain.ts';
 import { attributeValues, type Cms, claimedTimeOf, cmsIds, readCms, signerOf, verifyCms } from './pki/cms.ts';
 import { clockSkewMs } from './pki/crl.ts';
 import { holderOf } from './pki/holder.ts';
@@ -160,6 +161,8 @@ export const checkSignature = (
     if (opened instanceof Refusal) throw opened;
     const claimed = claimedTimeOf(opened.cms) ?? field.claimedAt;
     facts.signedAt = claimed ? instant(claimed) : null;
+    if (!claimed) facts.undated = true;
+    facts.digest = digestOf('sha256', opened.content).toString('hex');
     const signer = signerOf(opened.cms, validation.certificates);
     const { sha256, fields, notAfter } = signer;
     facts.certificate = { sha256, issuer: commonName(fields.issuer), expiresAt: instant(notAfter) };
@@ -174,6 +177,7 @@ export const checkSignature = (
     checkUsage(signer);
     facts.caveats = [...new Set([...caveats, ...(proven?.caveats ?? []), ...checkUpdates(field, updates)])];
   });
+  if (refusal instanceof Revoked) facts.revokedAt = instant(refusal.at);
   const result =
     refusal instanceof Refusal
       ? outcome(refusal.code, refusal.message)

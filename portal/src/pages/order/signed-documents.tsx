@@ -12,6 +12,7 @@ import { Section } from '../../parts/section.tsx';
 import { PdfDrop } from '../../parts/signed-pdf/pdf-drop.tsx';
 import { PdfSigners } from '../../parts/signed-pdf/pdf-signers.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { doubtWords } from '../../words/signed-pdf.ts';
 
 const address = ({ orderKey }: Order, sha256: string): string => `/v1/orders/${orderKey}/papers/${sha256}`;
 
@@ -150,9 +151,7 @@ const Confirmation = ({ order, item }: { order: Order; item: SignedDocument }) =
   return (
     <Notice tone="warn" title="Falta conferir se este é o contrato da ordem">
       <p>
-        Não foi possível comparar o arquivo com o contrato.{' '}
-        {item.standings.includes('not_valid') &&
-          'Uma assinatura que não é válida pode ter acrescentado algo à página. '}
+        {doubtWords(item)}{' '}
         {mayConfirm ? 'Abra-o e confira.' : 'Quem revisa ordens, e não criou esta, precisa conferi-lo.'}
       </p>
       {mayConfirm && (
@@ -176,6 +175,7 @@ const Confirmation = ({ order, item }: { order: Order; item: SignedDocument }) =
             </>
           }
         >
+          <p>{doubtWords(item)}</p>
           <p>
             Confira no arquivo as partes, o ato, o valor e o que os carimbos das assinaturas mostram. As
             assinaturas válidas passam a contar, e a confirmação fica registrada em seu nome. Não é possível

@@ -19,11 +19,23 @@ export type Validation = {
   /** The trust store's certificates first, then the file's. */
   readonly certificates: readonly Certificate[];
   readonly crls: readonly Crl[];
+  /** Those of `crls` that came with the file. */
+  readonly embeddedCrls: ReadonlySet<Crl>;
   readonly now: Date;
   readonly requireRevocation: boolean;
   /** Collects where missing CRLs are published. Only certificates that chain to an anchor contribute. */
   readonly wantedCrls: Set<string>;
 };
+
+/** The refusal of a certificate that its issuer, or an issuer further up, revoked. */
+export class Revoked extends Refusal {
+  readonly at: Date;
+
+  constructor(code: 'revoked' | 'revoked_since', reason: string, at: Date) {
+    super(code, reason);
+    this.at = at;
+  }
+}
 
 /** Certificates in a file can be made to issue each other in very many ways. */
 const maxIssuersTried = 200;
@@ -88,18 +100,26 @@ const checkChain = (chain: readonly Certificate[], time: SigningTime, validation
     const issuer = chain[index + 1];
     const { revokedAt, evidence } = issuer ? revocationOf(certificate, issuer, { crls, at, now }) : {};
     if (revokedAt && revokedAt <= (time.proven ?? time.claimed ?? 0) && revokedAt <= at)
-      throw new Refusal(
+      throw new Revoked(
         'revoked',
         `${which} was revoked on ${day(revokedAt)}, before the time of the signature.`,
+        revokedAt,
       );
     if (revokedAt && (revokedAt <= at || !time.proven))
-      throw new Refusal('revoked_since', `${which} was revoked on ${day(revokedAt)}, ${unproven}.`);
+      throw new Revoked(
+        'revoked_since',
+        `${which} was revoked on ${day(revokedAt)}, ${unproven}.`,
+        revokedAt,
+      );
     if (!(at <= certificate.notAfter))
       throw new Refusal('expired', `${which} expired on ${day(certificate.notAfter)}, ${unproven}.`);
     if (!(at >= certificate.notBefore))
       throw new Refusal('not_yet_valid', `${which} is not valid before ${day(certificate.notBefore)}.`);
-    if (!issuer || evidence) continue;
-    for (const address of crlAddressesOf(certificate)) validation.wantedCrls.add(address);
+    if (!issuer) continue;
+    // The signer chooses the file's CRLs, and may have kept one from before the revocation.
+    if (!evidence || (validation.embeddedCrls.has(evidence) && evidence.thisUpdate < at))
+      for (const address of crlAddressesOf(certificate)) validation.wantedCrls.add(address);
+    if (evidence) continue;
     caveats.push(
       `Revocation was not checked: there is no current CRL of "${commonName(issuer.fields.subject) ?? 'the issuer'}".`,
     );
@@ -130,7 +150,7 @@ export const validateCertificate = (
   const [best] = results
     .filter((result): result is string[] => Array.isArray(result))
     .sort((one, other) => one.length - other.length);
-  const revoked = results.find((result) => result instanceof Refusal && result.code.startsWith('revoked'));
+  const revoked = results.find((result) => result instanceof Revoked);
   // A second chain without revocation data must not hide what the first one shows.
   if (best && !(revoked && best.length > 0)) return best;
   throw (

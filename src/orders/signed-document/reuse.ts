@@ -1,0 +1,30 @@
+import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
+import { readSignatureUses, type SignatureUse } from './store.ts';
+
+/** The uses, by other orders, of those signatures that this order does not have yet. */
+export const usesElsewhere = async (
+  db: Db,
+  orderKey: string,
+  signatures: CheckedSignature[],
+): Promise<SignatureUse[]> => {
+  const uses = await readSignatureUses(db, signatures);
+  const own = new Set(uses.filter((use) => use.orderKey === orderKey).map((use) => use.signature));
+  return uses.filter(({ signature }) => !own.has(signature));
+};
+
+/**
+ * Whether signatures may have been given for another act: another order has one of them, or one is undated. It locks
+ * them until the commit, so that only one of two simultaneous uses is the first.
+ */
+export const mayBeReused = async (
+  tx: Tx,
+  orderKey: string,
+  signatures: CheckedSignature[],
+): Promise<boolean> => {
+  for (const digest of signatures.flatMap((one) => one.digest ?? []).sort())
+    await tx.query('SELECT pg_advisory_xact_lock(hashtextextended($1, 0))', [`signature:${digest}`]);
+  return (
+    signatures.some(({ undated }) => undated) || (await usesElsewhere(tx, orderKey, signatures)).length > 0
+  );
+};

@@ -1,0 +1,16 @@
+import type { CheckedSignature, Outcome } from './contract.ts';
+import { outcome } from './refusal.ts';
+
+/** A file's result, from those of its signatures. `broken` is that of a document timestamp that is not intact. */
+export const overall = (signatures: readonly CheckedSignature[], broken?: Outcome): Outcome => {
+  const worst =
+    signatures.find(({ status }) => status === 'invalid') ??
+    signatures.find(({ status }) => status !== 'valid');
+  if (worst) return outcome(worst.code, `Signature ${signatures.indexOf(worst) + 1}: ${worst.reason}`);
+  if (signatures.length === 0)
+    return outcome('unsigned', 'The PDF has no digital signature. A name or an image on a page is not one.');
+  if (broken) return broken;
+  return signatures.some(({ holder }) => holder === 'person')
+    ? outcome('valid', 'Every signature is valid.')
+    : outcome('valid', "Every signature is valid, but none is a person's: they count for nobody.");
+};
