@@ -123,7 +123,7 @@ export const orderTests = (): void => {
     expect(await inaccessible()).toEqual([]);
     // Closing the preview returns the focus to the row.
     await button('Fechar').press('Enter');
-    expect(await page.evaluate(() => document.activeElement?.hasAttribute('data-row'))).toBe(true);
+    await expect.poll(() => page.evaluate(() => document.activeElement?.hasAttribute('data-row'))).toBe(true);
     await page.keyboard.press('Space');
     const look = page.getByRole('complementary', { name: 'Visão rápida' });
     await look.waitFor();
