@@ -27,8 +27,18 @@ const isNamed = (reading: Reading, person: string, path: readonly string[] = [])
   const names = ({ mandatory = [], requires = [], needs = [] }: Alternative): boolean =>
     (mandatory.includes(person) || requires.some(({ group }) => groups.includes(group))) &&
     !needs.some(isRefused);
+  const isForbidden = (company: string): boolean =>
+    input.rules.some(
+      (rule) =>
+        rule.for === company &&
+        rule.effect === 'forbid' &&
+        rule.coverage !== 'unknown' &&
+        ruleApplies(rule, input) &&
+        (!rule.unless?.length || rule.unless.some(isRefused)),
+    );
   const mayAct = (company: string): boolean =>
     !path.includes(company) &&
+    !isForbidden(company) &&
     (output.people.find(({ id }) => id === company)?.reasons ?? []).every(({ code }) =>
       code.startsWith('company_'),
     ) &&
