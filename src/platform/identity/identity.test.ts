@@ -302,3 +302,25 @@ it.each(['RS512', 'PS384', 'ES512'])('accepts a token signed with %s', async (al
   const authenticate = openAuthentication({ issuer: issuer.url, audience: aud, jwks });
   expect(await authenticate(`Bearer ${token}`)).toMatchObject({ clientId: 'motor' });
 });
+
+it.each<[string, JWTPayload]>([
+  ['generic', { sub: 'maria', auth_time: 1 }],
+  ['generic', { sub: 'maria', appid: app }],
+  ['generic', { client_id: 'web', auth_time: 1 }],
+  ['keycloak', { azp: 'web', preferred_username: 'maria' }],
+  ['keycloak', { azp: 'web', sub: uuid, auth_time: 1, preferred_username: 'service-account-rpa' }],
+  ['entra', { azp: app, sub: 'x1Qp', oid: uuid, scp: 'admin', preferred_username: 'service-account-rpa' }],
+])("%s: does not grant the scopes of a token that may be a person's (case %#)", async (preset, claims) => {
+  const principal = await principalOf(
+    { aud, scope: 'admin', groups: ['reader'], ...claims },
+    { preset, roles },
+  );
+  expect(principal).toMatchObject({ kind: 'unknown', scopes: new Set(['orders:read']) });
+});
+
+it('a token without a client claim belongs to a system if its subject is a listed client', async () => {
+  const claims = { aud, sub: 'motor', scope: 'orders:read' };
+  const principal = await principalOf(claims, { clients: { motor: { areas: ['CRD01'] } } });
+  expect(principal).toMatchObject({ kind: 'system', scopes: new Set(['orders:read']) });
+  expect((await principalOf(claims)).scopes).toEqual(new Set(['orders:read']));
+});

@@ -100,32 +100,46 @@ export const presets = {
 
 export type PresetName = keyof typeof presets;
 
+/** The client and the subject that a token's claims name. */
+type Named = { readonly client: string | undefined; readonly subject: string | undefined };
+
 /**
  * Returns the evidence that a token was issued to a client for its own use, or undefined. It applies to any
  * issuer.
  */
-const systemEvidence = (payload: JWTPayload, clientId: string): string | undefined => {
-  const { sub, oid, gty, grant_type: grant, preferred_username: user } = payload;
-  if (sub === undefined) return 'the token has no sub';
-  if (sub === clientId || sub === `${clientId}@clients`) return 'sub is the client';
-  if (sub === oid && payload.scp === undefined) return 'sub is the service principal';
+const systemEvidence = (payload: JWTPayload, client: Named['client']): string | undefined => {
+  const { sub, oid, gty, grant_type: grant } = payload;
+  if (client !== undefined && (sub === client || sub === `${client}@clients`)) return 'sub is the client';
+  if (sub !== undefined && sub === oid && payload.scp === undefined) return 'sub is the service principal';
   if ([gty, grant].some((name) => /^client[-_]credentials$/.test(String(name))))
     return 'the grant is client credentials';
+  return undefined;
+};
+
+/** Like `systemEvidence`, for signs that a person's token can have too. */
+const systemHint = (payload: JWTPayload, { subject }: Named, preset: Preset): string | undefined => {
+  const { preferred_username: user } = payload;
   if (typeof user === 'string' && user.startsWith('service-account-')) return 'the user is a service account';
+  // Keycloak leaves `sub` and `auth_time` out of a person's token if the client lacks the scope `basic`.
+  if (subject === undefined && !firstPresent(...preset.claims.names)(payload)) return 'the token has no sub';
   return undefined;
 };
 
 /** Whether a person or a system holds a token, and the evidence. An issuer's explicit `idtyp` decides. */
 export const callerKindOf = (
   payload: JWTPayload,
-  clientId: string,
+  named: Named,
   preset: Preset,
 ): { kind: CallerKind; evidence: string } => {
   if (payload.idtyp === 'app') return { kind: 'system', evidence: 'idtyp is app' };
   if (payload.idtyp === 'user') return { kind: 'person', evidence: 'idtyp is user' };
-  const system = systemEvidence(payload, clientId);
+  const system = systemEvidence(payload, named.client);
   if (system) return { kind: 'system', evidence: system };
-  const claim = preset.personEvidence(payload);
+  const [hint, claim] = [systemHint(payload, named, preset), preset.personEvidence(payload)];
+  if (hint && claim) return { kind: 'unknown', evidence: `${hint}, but the claim ${claim} shows a sign-in` };
+  if (hint) return { kind: 'system', evidence: hint };
+  if (named.client === undefined || named.subject === undefined)
+    return { kind: 'unknown', evidence: `no claim names the ${named.client ? 'subject' : 'client'}` };
   if (claim) return { kind: 'person', evidence: `the claim ${claim} shows a sign-in` };
   return { kind: 'unknown', evidence: 'no claim shows that a person signed in' };
 };

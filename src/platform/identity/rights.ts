@@ -115,10 +115,12 @@ export const rightsOf = (payload: JWTPayload, rules: RightsRules, session: boole
   const claims = { ...preset.claims, ...rules.claims };
   const [clientId] = textsOf(payload, [...claims.client, 'sub']);
   if (clientId === undefined) return null;
-  const [subject = clientId] = textsOf(payload, claims.subject);
+  const [subject] = textsOf(payload, claims.subject);
+  // Without a client claim, `sub` may be a person's id, unless the operator has listed it as a client.
+  const [client = rules.clients?.has(clientId) ? clientId : undefined] = textsOf(payload, claims.client);
   const { kind, evidence } = session
     ? ({ kind: 'person', evidence: 'signed in at the portal' } as const)
-    : callerKindOf(payload, clientId, preset);
+    : callerKindOf(payload, { client, subject }, preset);
   const rolePaths = claims.roles.flatMap((path) =>
     [rules.audience].flat().map((audience) => path.replace('{audience}', audience)),
   );
@@ -146,7 +148,7 @@ export const rightsOf = (payload: JWTPayload, rules: RightsRules, session: boole
   const prefixed = (id: string): string => (rules.name ? `${rules.name}:${id}` : id);
   return {
     clientId: prefixed(clientId),
-    subject: prefixed(subject),
+    subject: prefixed(subject ?? clientId),
     names: kind === 'system' ? [] : namesOf(payload, claims.names),
     kind,
     kindEvidence: evidence,
