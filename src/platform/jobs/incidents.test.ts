@@ -118,3 +118,42 @@ it('says that it cannot resolve an incident whose correlation id was not stored'
   using instance = await startInstance({ readOnly: 'correlation_id' });
   expect(await instance.report('boom')).toContain('did not keep the correlation_id of INC1');
 });
+
+it('resolves no incident whose installation is hidden', async () => {
+  using instance = await startInstance({ hidden: 'correlation_display' });
+  await instance.report('boom', { installation: 'desk.example' });
+  const notice = await instance.report(undefined, { installation: 'staging.desk.example' });
+  expect(notice).toContain('hides the correlation_display of INC1');
+  expect(instance.rows[1]?.state).toBe('1');
+});
+
+it('says so if the installation was not stored', async () => {
+  using instance = await startInstance({ readOnly: 'correlation_display' });
+  const notice = await instance.report('boom', { installation: 'desk.example' });
+  expect(notice).toContain('did not keep the correlation_display of INC1');
+});
+
+it('resolves the duplicates of an incident too', async () => {
+  using instance = await startInstance({});
+  await instance.report('boom');
+  instance.rows.push({ ...instance.rows[1], sys_id: 's2', number: 'INC2' });
+  await instance.report();
+  expect(instance.rows.map(({ state }) => state)).toEqual(['2', '6', '6']);
+});
+
+it.each([
+  [403, 'Denied: Bearer MARKER', 'ServiceNow returned 403 for GET'],
+  [200, '{"result": MARKER', 'ServiceNow returned 200 for GET, but not an incident'],
+  [
+    400,
+    '{"error":{"message":"Invalid table","detail":null}}',
+    'ServiceNow returned 400 for GET: Invalid table',
+  ],
+])("quotes only ServiceNow's own errors: %i %s", async (status, body, message) => {
+  await using server = createServer((_, response) =>
+    response.writeHead(status, { connection: 'close' }).end(body),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await expect(probeServiceNow({ url, token: 'MARKER' })).rejects.toHaveProperty('message', message);
+});

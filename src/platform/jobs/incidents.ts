@@ -36,6 +36,17 @@ const incidentSchema = z.object({
 
 type Incident = z.output<typeof incidentSchema>;
 
+const errorSchema = z.object({ error: z.object({ message: z.string(), detail: z.string().nullish() }) });
+
+/** A hibernating instance and a login page both answer 200 with HTML. */
+const jsonIn = (body: Uint8Array): unknown => {
+  try {
+    return JSON.parse(Buffer.from(body).toString());
+  } catch {
+    return undefined;
+  }
+};
+
 /** States of ServiceNow's incident table: 6 resolved, 7 closed, 8 cancelled. */
 const resolved = '6';
 const endedStates = [resolved, '7', '8'];
@@ -63,16 +74,13 @@ const call = async <Answer>(
     body: body && JSON.stringify(body),
     timeoutMs: 10_000,
   });
-  const text = Buffer.from(response.body).toString();
-  // A hibernating instance and a login page both answer 200 with HTML.
-  const parsed =
-    response.status <= 299 && text.trimStart().startsWith('{')
-      ? z.object({ result: schema }).safeParse(JSON.parse(text))
-      : undefined;
+  const reply = jsonIn(response.body);
+  const parsed = response.status <= 299 ? z.object({ result: schema }).safeParse(reply) : undefined;
   if (parsed?.success) return parsed.data.result;
-  // Do not quote these bodies: a 401 may echo the credentials, and an unexpected record may be another
-  // team's.
-  const quoted = response.status === 401 || parsed ? '' : `: ${maskText(text.slice(0, 200))}`;
+  // Only ServiceNow's own errors are quoted: a 401 or a gateway's page may echo the credentials, and an
+  // unexpected record may be another team's.
+  const own = response.status === 401 ? undefined : errorSchema.safeParse(reply).data?.error;
+  const quoted = own ? `: ${maskText([own.message, own.detail || []].flat().join(': ')).slice(0, 200)}` : '';
   const advice =
     response.status === 403 && body?.close_code
       ? ` If the instance has no resolution code "${body.close_code}", set servicenow.closeCode; see docs/connections.md.`
@@ -111,14 +119,19 @@ const markOf = ({ installation }: ServiceNow): string =>
 const isOfInstallation = (serviceNow: ServiceNow, { correlation_display: display = '' }: Incident): boolean =>
   ['', markOf(serviceNow)].includes(/ @ \S+$/.exec(display)?.[0] ?? '');
 
+const hiddenField = ({ state, correlation_display: display }: Incident): string | undefined => {
+  if (!state) return 'state';
+  return display === undefined ? 'correlation_display' : undefined;
+};
+
 /**
  * ServiceNow drops a clause that is invalid or that an ACL forbids, so each row is compared with the query again.
- * `unreadable` is an own incident whose state is hidden, so it may have ended.
+ * `open` lists the newest first. `unreadable` has a hidden field, so it may have ended or be another installation's.
  */
 const findOpen = async (
   serviceNow: ServiceNow,
   subjectId: string,
-): Promise<{ found: Incident | undefined; unreadable: Incident | undefined; hasForeign: boolean }> => {
+): Promise<{ open: Incident[]; unreadable: Incident | undefined; hasForeign: boolean }> => {
   const id = correlationId(subjectId);
   const query = new URLSearchParams({
     sysparm_query: `correlation_id=${id}^stateNOT IN${endedStates.join(',')}^ORDERBYDESCsys_created_on`,
@@ -126,10 +139,15 @@ const findOpen = async (
     sysparm_limit: '100',
   });
   const rows = await call(serviceNow, z.array(incidentSchema), 'GET', `?${query}`);
-  const own = rows.filter((row) => row.correlation_id === id && isOfInstallation(serviceNow, row));
+  const own = rows.filter(
+    (row) =>
+      row.correlation_id === id &&
+      isOfInstallation(serviceNow, row) &&
+      !endedStates.includes(row.state ?? ''),
+  );
   return {
-    found: own.find(({ state }) => state && !endedStates.includes(state)),
-    unreadable: own.find(({ state }) => !state),
+    open: own.filter((row) => !hiddenField(row)),
+    unreadable: own.find(hiddenField),
     // ServiceNow compares text without regard to case.
     hasForeign: rows.some((row) => row.correlation_id?.toLowerCase() !== id.toLowerCase()),
   };
@@ -154,7 +172,7 @@ export const openIncident = async (
   >,
 ): Promise<string> => {
   // If the filter is ignored, a second incident is better than none.
-  const { found } = await findOpen(serviceNow, subject.id);
+  const [found] = (await findOpen(serviceNow, subject.id)).open;
   if (found) {
     await call(serviceNow, incidentSchema, 'PATCH', `/${found.sys_id}`, { work_notes: maskText(again) });
     return found.number;
@@ -173,11 +191,15 @@ export const openIncident = async (
     notice?.(
       `ServiceNow did not keep the correlation_id of ${made.number}, so Lastro cannot resolve it. Allow its user to read and write incident.correlation_id.`,
     );
+  else if (!(made.correlation_display ?? '').endsWith(mark))
+    notice?.(
+      `ServiceNow did not keep the correlation_display of ${made.number}, so another installation may resolve it. Allow its user to read and write incident.correlation_display.`,
+    );
   return made.number;
 };
 
 /**
- * Resolves the subject's open incident, if any, with `notes`. Returns the incident number.
+ * Resolves the subject's open incident, if any, and its duplicates, with `notes`. Returns the newest one's number.
  * @throws Error if ServiceNow does not resolve it
  */
 export const resolveIncident = async (
@@ -185,22 +207,25 @@ export const resolveIncident = async (
   subject: Pick<Subject, 'id'>,
   notes: string,
 ): Promise<string | undefined> => {
-  const { found, unreadable, hasForeign } = await findOpen(serviceNow, subject.id);
-  if (!found && hasForeign) throw filterIgnored();
-  if (!found && unreadable)
+  const { open, unreadable, hasForeign } = await findOpen(serviceNow, subject.id);
+  if (open.length === 0 && hasForeign) throw filterIgnored();
+  if (open.length === 0 && unreadable) {
+    const field = hiddenField(unreadable);
     throw new Error(
-      `ServiceNow hides the state of ${unreadable.number}. Allow its user to read incident.state.`,
+      `ServiceNow hides the ${field} of ${unreadable.number}. Allow its user to read incident.${field}.`,
     );
-  if (!found) return undefined;
-  const { state = '' } = await call(serviceNow, incidentSchema, 'PATCH', `/${found.sys_id}`, {
-    state: resolved,
-    close_code: serviceNow.closeCode ?? 'Resolved by request',
-    close_notes: maskText(notes),
-  });
-  // A field that the user may not write is skipped, with status 200.
-  if (!endedStates.includes(state))
-    throw new Error(`ServiceNow left ${found.number} open. Allow its user to write incident.state.`);
-  return found.number;
+  }
+  for (const { sys_id: id, number } of open) {
+    const { state = '' } = await call(serviceNow, incidentSchema, 'PATCH', `/${id}`, {
+      state: resolved,
+      close_code: serviceNow.closeCode ?? 'Resolved by request',
+      close_notes: maskText(notes),
+    });
+    // A field that the user may not write is skipped, with status 200.
+    if (!endedStates.includes(state))
+      throw new Error(`ServiceNow left ${number} open. Allow its user to write incident.state.`);
+  }
+  return open[0]?.number;
 };
 
 /** Returns the configured ServiceNow instance, if any. @throws ExpectedError for a URL without a token */
