@@ -144,6 +144,15 @@ describe('a company', () => {
     expect(await get('/v1/companies/00000000000191')).toMatchObject({ name: null, orders: 0 });
   });
 
+  it('accepts a punctuated CNPJ', async () => {
+    const { cnpj } = demo('joint').company;
+    const written = encodeURIComponent(cnpj.replace(/(..)(...)(...)(....)/, '$1.$2.$3/$4-'));
+    expect(await get(`/v1/companies/${written}`)).toMatchObject({ document: cnpj });
+    const rules = 'rules?areaId=CRD01&platform=bankline&power=sign_credit_contract';
+    expect(await get(`/v1/companies/${written}/${rules}`)).toMatchObject({ name: 'Aurora Alimentos S.A.' });
+    expect((await desk.call('GET', `/v1/companies/${written.slice(1)}`)).status).toBe(422);
+  });
+
   it('returns the stored company name while the registry is down', async () => {
     const { id } = desk.sandbox.faults.add({ partner: 'registry', kind: 'outage' });
     const found = await get<CompanyView & { last: OrderSummary }>(

@@ -6,6 +6,7 @@ import { Problem } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
 import { storableText } from '../platform/http/text-schema.ts';
 import { readBySchema } from '../platform/http/violations.ts';
+import { plainDocument } from '../shared/written/document.ts';
 import { callerOf, readerOf } from './callers.ts';
 import { companyRules } from './company-rules.ts';
 import type { DecidingDeps } from './dependencies.ts';
@@ -35,7 +36,12 @@ import { orderKeyParams, simulationSchema } from './view/schema.ts';
 const operation = operationsOf('desk');
 
 const companyParams = z.object({
-  cnpj: z.string().regex(/^[0-9A-Z]{12}\d{2}$/, 'expected a CNPJ: 14 characters, upper case, no punctuation'),
+  cnpj: z
+    .string()
+    .overwrite(plainDocument)
+    // A `pattern` in the API description would make generated clients refuse the punctuation.
+    .refine((text) => /^[0-9A-Z]{12}\d{2}$/.test(text), 'expected a CNPJ of 14 characters')
+    .describe('With or without punctuation. Write its slash as `%2F`.'),
 });
 
 export const instant = z.iso.datetime({ offset: true, error: 'expected an RFC 3339 timestamp' });
