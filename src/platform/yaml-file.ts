@@ -5,8 +5,9 @@ import { messageOf } from '../shared/errors.ts';
 import { ExpectedError } from './cli/errors.ts';
 import { decodeText } from './files/text-file.ts';
 
-/** Loads the parser on first use: most commands read no YAML, and its 72 modules add to their start-up time. */
-const parse = (text: string): unknown => {
+/** Parses YAML that may hold secrets. @throws Error that quotes none of the text */
+export const parseYaml = (text: string): unknown => {
+  // Loaded on first use: most commands read no YAML, and its 72 modules add to their start-up time.
   const yaml = createRequire(import.meta.url)('yaml') as typeof import('yaml');
   // The parser's own errors and warnings quote the text, which may be a secret that starts with `*`, `!` or `|`.
   const document = yaml.parseDocument(text);
@@ -59,7 +60,7 @@ export const readYamlSetting = <Schema extends z.ZodType>(
   const where = isInline(value) ? setting : `${setting} (${value})`;
   let content: unknown;
   try {
-    content = parse(isInline(value) ? value : decodeText(readFileSync(value), value));
+    content = parseYaml(isInline(value) ? value : decodeText(readFileSync(value), value));
   } catch (error) {
     throw new ExpectedError(`${where}: ${messageOf(error).split('\n')[0]?.replace(/:$/, '')}. See ${docs}.`);
   }

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { HttpClient } from '../../platform/connections/http-client.ts';
 import type { ServiceNow } from '../../platform/jobs/incidents.ts';
 import type { SendMail } from '../../platform/messaging/mail.ts';
-import type { SendWebhook } from '../../platform/messaging/webhooks.ts';
+import type { SendWebhook, WebhookPolicy } from '../../platform/messaging/webhooks.ts';
 import type { Alert, Message } from '../contract.ts';
 
 /** A notification with the current state of its alerts. */
@@ -27,6 +27,8 @@ export type Channel = {
   readonly target: z.ZodType<string>;
   /** Returns the environment variables that the channel requires. */
   readonly needs: (target: string, env: NodeJS.ProcessEnv) => readonly string[];
+  /** For a target that names the variable of a URL: why the channel cannot post to that URL, if it cannot. */
+  readonly problem?: (url: string, policy: WebhookPolicy) => string | undefined;
   /**
    * Whether the channel carries this kind of notification. For example, a resolved alert causes no phone
    * call.

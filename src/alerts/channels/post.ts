@@ -16,7 +16,7 @@ export const post = async (
   headers: Readonly<Record<string, string>> = {},
 ): Promise<void> => {
   const form = body instanceof URLSearchParams;
-  const { host } = new URL(address);
+  const { host, pathname, search } = new URL(address);
   const response = await sendAlert({
     method: 'POST',
     url: address,
@@ -26,9 +26,14 @@ export const post = async (
   }).catch((error: unknown) => {
     throw new Error(`no response from ${host}: ${messageOf(error)}`);
   });
-  const text = Buffer.from(response.body).toString();
-  if (response.status > 299)
-    throw new Error(`${host} returned ${response.status}: ${maskText(text.slice(0, 200))}`);
+  if (response.status <= 299) return;
+  // A proxy's error page repeats the URL, in an encoding of its own.
+  const secrets = `${pathname}${search}`.replace(/%[0-9a-f]{2}/gi, '/').match(/[\w-]{8,}/g) ?? [];
+  const text = secrets.reduce(
+    (rest, each) => rest.replaceAll(each, '***'),
+    Buffer.from(response.body).toString(),
+  );
+  throw new Error(`${host} returned ${response.status}: ${maskText(text.slice(0, 200))}`);
 };
 
 /**
@@ -40,6 +45,7 @@ export const webhookChannel = {
     .string()
     .regex(/^[A-Z][A-Z0-9_]+$/, 'expected the name of the environment variable that contains the URL'),
   needs: (setting: string) => [setting],
+  problem: (url: string) => (/^https?:$/.test(URL.parse(url)?.protocol ?? '') ? undefined : 'expected a URL'),
   takes: always,
 } satisfies Omit<Channel, 'send'>;
 

@@ -1,3 +1,4 @@
+import { callbackProblem } from '../../platform/messaging/webhooks.ts';
 import type { Alert } from '../contract.ts';
 import type { Channel } from './channel.ts';
 import { hookOf, webhookChannel } from './post.ts';
@@ -21,6 +22,7 @@ const alertOf = (alert: Alert, link: string) => ({
  */
 export const webhook: Channel = {
   ...webhookChannel,
+  problem: callbackProblem,
   send: (deps, setting, { id, receiver, group, begun, ended, link, at }) => {
     const body = JSON.stringify({
       version: '4',

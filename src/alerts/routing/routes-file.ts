@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import type { WebhookPolicy } from '../../platform/messaging/webhooks.ts';
+import { parseYaml } from '../../platform/yaml-file.ts';
+import { messageOf } from '../../shared/errors.ts';
 import { type ChannelName, channels } from '../channels/channels.ts';
 import { durationMs } from '../promql/syntax.ts';
-import { yamlOf } from '../rules/rule-file.ts';
 import { type Inhibition, type Match, matchSchema } from './matching.ts';
 
 /**
@@ -103,13 +105,28 @@ const fileSchema = z.strictObject({
 /** The default without a routes file. Alerts then appear only in the log, `lastro alerts` and the portal. */
 export const noRoutes: Routes = { receivers: new Map(), routes: [], inhibit: [] };
 
+/** No error quotes text with a slash: it may be a webhook's URL, written in place of its variable. */
+const parseFile = (text: string, file: string): z.output<typeof fileSchema> => {
+  try {
+    return fileSchema.parse(parseYaml(text));
+  } catch (error) {
+    const message = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
+    const shown = message.replace(/"(?:[^"\\\n]|\\.)*"/g, (quoted) =>
+      quoted.includes('/') ? '"…"' : quoted,
+    );
+    throw new ExpectedError(`${file}: ${shown}`);
+  }
+};
+
+const addressesOf = (receivers: Routes['receivers']): Address[] =>
+  [...receivers.values()].flatMap((one) => ('addresses' in one ? one.addresses : []));
+
 /**
  * Parses and validates a routes file.
  * @throws ExpectedError if it is invalid, or refers to an unknown receiver or a missing setting
  */
 export const readRoutes = (text: string, file: string, env: NodeJS.ProcessEnv): Routes => {
-  const { success, data, error } = fileSchema.safeParse(yamlOf(text, file));
-  if (!success) throw new ExpectedError(`${file}: ${z.prettifyError(error)}`);
+  const data = parseFile(text, file);
   const receivers = new Map(Object.entries(data.receivers));
   const people = [...receivers.values()].flatMap((receiver) => ('people' in receiver ? receiver.people : []));
   const named = data.routes.flatMap(({ tell, escalate }) => [tell, ...(escalate ? [escalate.to] : [])]);
@@ -123,14 +140,24 @@ export const readRoutes = (text: string, file: string, env: NodeJS.ProcessEnv): 
     throw new ExpectedError(
       `${file}: a rotation can list only receivers with addresses, but ${nested} is a rotation`,
     );
-  const addresses = [...receivers.values()].flatMap((one) => ('addresses' in one ? one.addresses : []));
-  const missing = addresses.flatMap(({ channel, target }) =>
+  const missing = addressesOf(receivers).flatMap(({ channel, target }) =>
     channels[channel].needs(target, env).filter((setting) => !env[setting]),
   );
   if (missing.length > 0)
     throw new ExpectedError(`${file}: required settings are missing: ${[...new Set(missing)].join(', ')}`);
   return { receivers, routes: data.routes, inhibit: data.inhibit };
 };
+
+/** Lists the addresses to which no alert can be sent, with the reason. It opens no connection. */
+export const addressProblems = (
+  { receivers }: Routes,
+  env: NodeJS.ProcessEnv,
+  policy: WebhookPolicy,
+): string[] =>
+  addressesOf(receivers).flatMap(({ channel, target }) => {
+    const problem = channels[channel].problem?.(env[target] ?? '', policy);
+    return problem ? `${target}: ${problem}` : [];
+  });
 
 const dayMs = 86_400_000;
 

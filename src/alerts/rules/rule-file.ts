@@ -90,7 +90,7 @@ export const readRules = (text: string, file: string): RuleSet => {
 };
 
 /** Parses YAML. @throws ExpectedError with the position of a syntax error */
-export const yamlOf = (text: string, file: string): unknown => {
+const yamlOf = (text: string, file: string): unknown => {
   try {
     return parse(text);
   } catch (error) {

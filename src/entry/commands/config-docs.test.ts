@@ -35,3 +35,11 @@ describe('effectiveSettings', () => {
     expect(of('REDIS_URL')).toEqual({ name: 'REDIS_URL', value: null, source: 'unset' });
   });
 });
+
+it.each([
+  ['https://user:a@b@host.example/@x', 'https://user:***@host.example/@x'],
+  ['https://key@host.example:8443', 'https://***@host.example:8443'],
+])('hides the credentials in %s', (PARTNERS_URL, value) => {
+  const rows = effectiveSettings(parseConfig({ PARTNERS_URL }), { PARTNERS_URL });
+  expect(rows.find(({ name }) => name === 'PARTNERS_URL')?.value).toBe(value);
+});

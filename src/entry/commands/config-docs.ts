@@ -63,7 +63,8 @@ export const settingsReference = () =>
     }),
   );
 
-const withoutPassword = (text: string): string => text.replace(/(:\/\/[^:@/]*):[^@/]*@/, '$1:***@');
+/** Hides a URL's password, which may contain `@`, or else its user name, which is then a key. */
+const withoutPassword = (text: string): string => text.replace(/(:\/\/(?:[^:/]*:)?)[^/]*@/, '$1***@');
 
 export type EffectiveSetting = {
   name: string;

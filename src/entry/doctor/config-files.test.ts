@@ -1,15 +1,24 @@
-import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { mkdir, mkdtempDisposable, readFile, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { parseConfig } from '../../platform/config.ts';
 import { configFolderSettings } from '../installation/config-folder.ts';
 import { configFileChecks } from './config-files.ts';
 
 /** The failures of `doctor --config-only` for a folder with one file. */
-const failures = async (name: string, content: object, settings: NodeJS.ProcessEnv = {}): Promise<string> => {
+const failures = async (
+  name: string,
+  content: object | string,
+  settings: NodeJS.ProcessEnv = {},
+): Promise<string> => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-config-'));
-  await writeFile(join(folder.path, name), JSON.stringify(content));
+  await writeFile(
+    join(folder.path, name),
+    content instanceof Buffer || typeof content === 'string' ? content : JSON.stringify(content),
+  );
   const LASTRO_HOME = join(folder.path, '.home');
   const given = { LASTRO_CONFIG: folder.path, LASTRO_HOME, OIDC_ISSUER: 'https://id.example', ...settings };
   const env = { ...given, ...(await configFolderSettings(given)) };
@@ -58,3 +67,58 @@ it.each([
   expect(await failures('identity.yml', identity)).toContain(advice);
   expect(await failures('identity.yml', identity, remedy)).toBe('');
 });
+
+const routesTo = (address: string): string =>
+  `receivers:\n  ops:\n    name: Ops\n    addresses:\n      - ${address}\nroutes: [{ tell: ops }]\n`;
+
+it.each([
+  ['slack', 'hooks.example/MARKER', /^HOOK: expected a URL/],
+  ['webhook', 'https://10.1.1.1/MARKER', /^HOOK: expected a public address/],
+  ['teams', 'https://10.1.1.1/MARKER', /^$/],
+])('checks the URL of a %s receiver', async (channel, HOOK, expected) => {
+  const found = await failures('alert-routes.yml', routesTo(`${channel}: HOOK`), { HOOK });
+  expect(found).toMatch(expected);
+  expect(found).not.toContain('MARKER');
+});
+
+it.each([`slack: ${url}/MARKER`, `slack: ${url}/MARKER: [`, `{ slack:${url}/MARKER }`, 'slack: !MARKER x'])(
+  'refuses the address %s without quoting it',
+  async (address) => {
+    const refusal = failures('alert-routes.yml', routesTo(address));
+    await expect(refusal).rejects.toThrow(/addresses|line 5/);
+    await expect(refusal).rejects.not.toThrow('MARKER');
+  },
+);
+
+it.each(['89504e470d0a1a0a0000', 'ffd8ffe00010'])('fails for a logo that ends after %s', async (start) => {
+  expect(await failures('logo.png', Buffer.from(start, 'hex'))).toContain('truncated');
+});
+
+it("accepts the guide's manifest of a folder with links, hidden files and a shared module", async () => {
+  const run = promisify(execFile);
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-config-'));
+  const files = {
+    'package.json': '{"type":"commonjs"}',
+    'files/SHA256SUMS': "A vendor's list",
+    'files/none.ts': 'export const none = async (): Promise<never[]> => [];',
+    'partners/._names.ts': '\0 Mac OS X',
+    'partners/names.ts': `import { definePartnerAdapter } from 'lastro/partners';
+      import { none } from '../files/none.ts';
+      export default definePartnerAdapter('companies', none, { examples: [] });`,
+  };
+  for (const [name, content] of Object.entries(files)) {
+    await mkdir(dirname(join(folder.path, name)), { recursive: true });
+    await writeFile(join(folder.path, name), content);
+  }
+  await symlink('SHA256SUMS', join(folder.path, 'files/link'));
+  const guide = await readFile(new URL('../../../docs/production.md', import.meta.url), 'utf8');
+  await run('sh', ['-c', /^find .*/m.exec(guide)?.[0] ?? 'false'], { cwd: folder.path });
+  const { stdout } = await run(
+    process.execPath,
+    [join(import.meta.dirname, '../lastro.ts'), 'doctor', '--config-only'],
+    {
+      env: { LASTRO_CONFIG: folder.path, LASTRO_HOME: join(folder.path, '.home'), PARTNERS_URL: url },
+    },
+  );
+  expect(stdout).toMatch(/ok +partners +companies/);
+}, 60_000);

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { relative } from 'node:path';
-import { configuredRoutes, configuredRules } from '../../alerts/alerts.ts';
+import { addressProblems, configuredRoutes, configuredRules } from '../../alerts/alerts.ts';
 import { readMapping } from '../../archive/archive.ts';
 import { configuredPolicies } from '../../lake/lake.ts';
 import { loadModels } from '../../models/models.ts';
@@ -12,6 +12,7 @@ import { readAuthorities } from '../../platform/connections/authorities.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
 import { readTextFile } from '../../platform/files/text-file.ts';
 import { readIdentity } from '../../platform/identity/identity-file.ts';
+import { webhookPolicy } from '../../platform/messaging/webhooks.ts';
 import { requireSetting } from '../../platform/real-systems.ts';
 import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
 import { type FolderSetting, readLayout } from '../installation/config-layout.ts';
@@ -61,10 +62,20 @@ const checkHolidays: FileCheck = async (path) => {
     : fail(`the header lacks ${missing.join(', ')}`, 'Expected uf,dia,nome,desde,ate.');
 };
 
-const checkLogo: FileCheck = async (path) =>
-  /^(89504e47|ffd8ff)/.test((await readFile(path)).toString('hex', 0, 4))
+const checkLogo: FileCheck = async (path) => {
+  const bytes = await readFile(path);
+  const [, png, jpeg] = /^(89504e47)|^(ffd8ff)/.exec(bytes.toString('hex', 0, 4)) ?? [];
+  if (!png && !jpeg) return fail('neither PNG nor JPEG', 'Convert the image; renaming it is not enough.');
+  const hasEnd = png ? bytes.includes('IEND') : bytes.includes('ffd9', 'hex');
+  return hasEnd ? ok('valid') : fail('the image is truncated', 'Copy it again.');
+};
+
+const checkRoutes: FileCheck = async (_, config, env) => {
+  const problems = addressProblems(await configuredRoutes(config, env), env, webhookPolicy(config));
+  return problems.length === 0
     ? ok('valid')
-    : fail('neither PNG nor JPEG', 'Convert the image; renaming it is not enough.');
+    : fail(problems.join('; '), 'Correct the variable. For a private webhook, see docs/connections.md.');
+};
 
 const fileChecks: Record<FolderSetting, FileCheck> = {
   LASTRO_CONNECTIONS: async (_, config) => checkCredentials(connectionsOf(config)),
@@ -81,7 +92,7 @@ const fileChecks: Record<FolderSetting, FileCheck> = {
     const names = listed.map(({ model }) => model.name);
     return definitions(names, broken);
   },
-  ALERT_ROUTES: loads((_, config, env) => configuredRoutes(config, env)),
+  ALERT_ROUTES: checkRoutes,
   ALERT_RULES: loads((_, config) => configuredRules(config)),
   LAKE_POLICIES: loads((_, config) => configuredPolicies(config)),
   LASTRO_ORDERS_MAPPING: loads((path) => readMapping(path)),

@@ -1,5 +1,5 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../shared/errors.ts';
 import { allowDefinitionImports } from './definition-imports.ts';
@@ -38,8 +38,14 @@ export const loadDeclared = async <Kit, Declaration>(
     const reason = messageOf(error);
     return [{ file: folder, error: `${about.setting}: cannot read the folder: ${reason}` }];
   }
-  const files = names.filter((name) => /\.(ts|mts|js|mjs)$/.test(name) && !/\.(test|d)\.[mc]?ts$/.test(name));
-  if (about.fresh) allowDefinitionImports(pathToFileURL(join(await realpath(folder), '/')).href);
+  // The configuration folder ignores hidden files, and its definitions may import modules from its other subfolders.
+  const isConfigured = dirname(folder) === process.env['LASTRO_CONFIG_ROOT'];
+  const files = names
+    .filter((name) => /\.(ts|mts|js|mjs)$/.test(name) && !/\.(test|d)\.[mc]?ts$/.test(name))
+    .filter((name) => !(isConfigured && name.startsWith('.')));
+  if (about.fresh)
+    for (const each of isConfigured ? [folder, dirname(folder)] : [folder])
+      allowDefinitionImports(pathToFileURL(join(await realpath(each), '/')).href);
   return Promise.all(files.sort().map((name) => loadFile(join(folder, name), about)));
 };
 
