@@ -100,6 +100,27 @@ export const signedPdfTests = (): void => {
       expect(await stateOf(orderKey)).toBe('signed');
     });
 
+    it('tells the reviewer that another order has the signatures', async () => {
+      const sign = await signing();
+      const shared = contractPdf(['CONTRATO DE DUAS ORDENS']);
+      const request = orderOf('joint', {
+        requester: { type: 'company', document: cnpj },
+        contract: { sha256: hash('sha256', shared), length: shared.length },
+      });
+      const [first, second] = [await desk.decide(request), await desk.decide(request)];
+      const pdf = sign(shared);
+      const token = await desk.token('CRD01', 'orders:read orders:write');
+      for (const { orderKey } of [first, second])
+        await fetch(`${desk.url}/v1/orders/${orderKey}/signed-document`, {
+          method: 'POST',
+          headers: { authorization: `Bearer ${token}`, 'content-type': 'application/octet-stream' },
+          body: new Uint8Array(pdf),
+        });
+      await as('Bruno Tavares', `/ordens/${second.orderKey}`);
+      await page.getByText(`já foi usada na ordem ${first.orderKey}`).waitFor();
+      expect(await stateOf(second.orderKey)).toBe('awaiting_signatures');
+    });
+
     it("says on the company's page whose signature is missing", async () => {
       const sign = await signing();
       await as('Bruno Tavares', `/empresas/${cnpj}`);
