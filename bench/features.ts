@@ -122,7 +122,13 @@ const exported = await scanBy((table, columns) =>
   }),
 );
 const batch = await timed(() =>
-  scoreBatch(deps, { version, sql: 'SELECT id, cpf FROM b.clientes', key: 'id', table: 'b.notas' }),
+  scoreBatch(deps, {
+    version,
+    sql: 'SELECT id, cpf FROM b.clientes',
+    key: 'id',
+    table: 'b.notas',
+    personIdKey: Buffer.alloc(32),
+  }),
 );
 const shown = ({ cpu, wall }: typeof scan): string => `${wall.toFixed(2)} s (${cpu.toFixed(2)} s of CPU)`;
 console.log(`Batch of ${customers} customers with ${6 * customers} feature rows: ${shown(batch)}`);

@@ -2762,6 +2762,7 @@ export type SubjectReport = {
   };
   issuedReports: unknown[];
   mandates: { record: unknown[]; companies: unknown[]; namedByOthers: number; documents: unknown[] };
+  creditDecisions: unknown[];
   database: unknown[];
   store: unknown[];
   lake: unknown[];

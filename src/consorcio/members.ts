@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { addressOf } from '../platform/postgres/pool.ts';
+import { readCatalogue } from '../platform/privacy/catalogue.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
 import { openDatabase, schema } from './database/open-database.ts';
 
@@ -19,13 +20,14 @@ export const searchMembers = async (
   if (url === undefined && local.length === 0) return [];
   const database = openDatabase(url ?? addressOf(db), 1);
   const rows = await database.countMembers(cpf).finally(database.close);
-  const finding = {
-    activity: 'consorcio',
-    ...membersColumn,
-    rows,
-    treatment: 'kept',
-    ground: 'Lastro only reads the consórcio database; erase the person in the system that owns it',
-    retention: 'That of the consórcio administrator',
-  } as const;
-  return rows > 0 ? [finding] : [];
+  return readCatalogue()
+    .filter(({ external }) => rows > 0 && membersColumn.table in external)
+    .map(({ name, ground, retention }) => ({
+      activity: name,
+      ...membersColumn,
+      rows,
+      treatment: 'kept',
+      ground,
+      retention,
+    }));
 };

@@ -3,7 +3,7 @@ import { type OpenAlerts, openAlerts } from '../alerts/alerts.ts';
 import { archivedOrder } from '../archive/archive.ts';
 import { openCallCounter } from '../insights/insights.ts';
 import { guardUnconfirmed, withMandates } from '../mandates/mandates.ts';
-import { type OrdersDeps, personIdsFromKeys } from '../orders/orders.ts';
+import type { OrdersDeps } from '../orders/orders.ts';
 import {
   type BreakerState,
   lastChange,
@@ -32,6 +32,7 @@ import { openDatabaseClock } from '../platform/postgres/clock.ts';
 import { checkWritable } from '../platform/postgres/connection.ts';
 import { watchDatabase } from '../platform/postgres/database-metrics.ts';
 import { openPool } from '../platform/postgres/pool.ts';
+import { personIdsFromKeys } from '../platform/privacy/person-ids.ts';
 import { publicUrl } from '../platform/public-url.ts';
 import { requireSetting } from '../platform/real-systems.ts';
 import {

@@ -47,3 +47,16 @@ export const removeDocuments = async (db: Db, documents: readonly CitedDocument[
     [documents.map(({ company }) => company), documents.map(({ sha256 }) => sha256)],
   );
 };
+
+/** Records whose these documents are, because the erased entries no longer say so. */
+export const rememberDocuments = async (
+  db: Db,
+  personId: string,
+  documents: readonly CitedDocument[],
+): Promise<void> => {
+  await db.query(
+    `INSERT INTO released_files (sha256, person_id) SELECT hash_sha256, $2::text FROM documentos_mandato
+     WHERE hash_sha256 = ANY ($1) ON CONFLICT DO NOTHING`,
+    [documents.map(({ sha256 }) => sha256), personId],
+  );
+};

@@ -5,7 +5,8 @@ import type { Company } from './model/schema.ts';
 const fold = (text: string): string =>
   text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase().replace(/\s+/g, ' ');
 
-const wordsOf = (text: string): string =>
+/** A text's words in lower case and without accents, each between spaces. */
+export const wordsOf = (text: string): string =>
   ` ${fold(text)
     .replace(/[^\p{L}\p{N}]+/gu, ' ')
     .trim()} `;

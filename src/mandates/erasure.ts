@@ -8,8 +8,10 @@ import {
   type CitedDocument,
   documentsOfEntries,
   isCitedByOthers,
+  rememberDocuments,
   removeDocuments,
 } from './erased-documents.ts';
+import { type ErasedIds, hasIds, idsNaming, withoutIds } from './erased-ids.ts';
 import { hasTexts, type NamesPerson, personIn, withoutTexts } from './erased-texts.ts';
 import { personalInstruments } from './model/instruments.ts';
 import { grantTermOf } from './model/members.ts';
@@ -29,8 +31,16 @@ export type MandateErasure = {
 };
 
 type Version = { tipo: Entry['kind']; chave: string; versao: number; conteudo: string; atual: boolean };
-type Mentioning = Version & { namesPerson: NamesPerson };
-type Request = { by: string; at: Date; reference: string; dryRun: boolean; isHeld: boolean };
+type Mentioning = Version & { namesPerson: NamesPerson; ids: ErasedIds };
+type Request = {
+  by: string;
+  at: Date;
+  reference: string;
+  dryRun: boolean;
+  isHeld: boolean;
+  /** The opaque id under which later runs find the person's documents. */
+  personId?: string;
+};
 
 const erasedName = 'Pessoa apagada';
 
@@ -95,7 +105,7 @@ const withoutPerson = (
   company: Company,
   cpf: string,
   at: Date,
-  namesPerson: NamesPerson,
+  { namesPerson, ids }: Mentioning,
 ): Company | MandateErasure['kept'][number]['ground'] => {
   const own = (company.people ?? []).filter((entry) => entry.cpf === cpf);
   const today = dayInBrazil(at);
@@ -110,7 +120,10 @@ const withoutPerson = (
     people: company.people?.filter((entry) => entry.cpf !== cpf),
   };
   const json = JSON.stringify(rest);
-  return json.includes(`"${cpf}"`) || hasTexts(json, namesPerson) ? 'named_by_others' : rest;
+  // An id that another's entry cites is still in use, so it is not replaced behind their back.
+  const isCited = hasIds(JSON.stringify(rest.people ?? []), ids);
+  const isNamed = json.includes(`"${cpf}"`) || hasTexts(json, namesPerson) || isCited;
+  return isNamed ? 'named_by_others' : JSON.parse(withoutIds(json, ids));
 };
 
 /** The versions that have the person as an entry, or in a text. A full scan: past versions are not indexed by person. */
@@ -125,9 +138,16 @@ const versionsNaming = async (tx: Tx, cpf: string): Promise<Mentioning[]> => {
       versions.map(({ conteudo }) => JSON.parse(conteudo)),
       cpf,
     );
+    const ids = idsNaming(
+      versions.map(({ conteudo }) => conteudo),
+      cpf,
+    );
     return versions
-      .filter(({ conteudo }) => conteudo.includes(`"${cpf}"`) || hasTexts(conteudo, namesPerson))
-      .map((version) => ({ ...version, namesPerson }));
+      .filter(
+        ({ conteudo }) =>
+          conteudo.includes(`"${cpf}"`) || hasTexts(conteudo, namesPerson) || hasIds(conteudo, ids),
+      )
+      .map((version) => ({ ...version, namesPerson, ids }));
   });
 };
 
@@ -142,14 +162,13 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
     const kept: MandateErasure['kept'] = [];
     const keptKeys = new Set<string>();
     const replaced: Entry[] = [];
-    for (const { tipo, chave, conteudo, namesPerson } of versions.filter(
-      ({ atual }) => atual || request.isHeld,
-    )) {
+    for (const version of versions.filter(({ atual }) => atual || request.isHeld)) {
+      const { tipo, chave, conteudo } = version;
       if (keptKeys.has(chave)) continue;
       const next = request.isHeld
         ? 'legal_hold'
         : tipo === 'companies'
-          ? withoutPerson(JSON.parse(conteudo), cpf, request.at, namesPerson)
+          ? withoutPerson(JSON.parse(conteudo), cpf, request.at, version)
           : chave === cpf
             ? null
             : 'named_by_others';
@@ -162,7 +181,7 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
     // and legally capable.
     if (kept.length > 0) keptKeys.add(cpf);
     const erased = versions.filter(({ chave }) => !keptKeys.has(chave));
-    const { unused, documents } = await planDocuments(tx, cpf, erased, kept.length === 0);
+    const { unused, cited, documents } = await planDocuments(tx, cpf, erased, kept.length === 0);
     if (request.dryRun || request.isHeld) return { versions: erased.length, kept, documents };
 
     const { at, by, reference } = request;
@@ -173,13 +192,20 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
       { id, at, author: by, approver: null, reason: `Erasure ${reference}`, document: null },
     );
     const placeholder = `apagada-${id.slice(-8)}`;
-    for (const { tipo, chave, versao, conteudo, namesPerson } of erased)
+    for (const { tipo, chave, versao, conteudo, namesPerson, ids } of erased)
       await tx.query(
         'UPDATE versoes_mandato SET conteudo = $4, apagado_em = $5 WHERE (tipo, chave, versao) = ($1, $2, $3)',
-        [tipo, chave, versao, withoutTexts(redacted(conteudo, cpf, placeholder), namesPerson), at],
+        [
+          tipo,
+          chave,
+          versao,
+          withoutIds(withoutTexts(redacted(conteudo, cpf, placeholder), namesPerson), ids),
+          at,
+        ],
       );
     const changes = await eraseFromChanges(tx, { cpf, placeholder, erased }, request, kept.length > 0);
     if (kept.length === 0) await eraseOwnRecord(tx, cpf);
+    if (request.personId) await rememberDocuments(tx, request.personId, [...unused, ...cited]);
     await removeDocuments(tx, unused);
     if (erased.length + changes > 0)
       await recordAudit(tx, {
@@ -209,7 +235,7 @@ const planDocuments = async (tx: Tx, cpf: string, erased: readonly Version[], wi
   }
   // The output must not repeat the CPF.
   const listed = kept.map((each) => (each.company === cpf ? { ...each, company: 'the person' } : each));
-  return { unused, documents: { removed: unused.length, kept: listed } };
+  return { unused, cited: kept, documents: { removed: unused.length, kept: listed } };
 };
 
 /**
@@ -231,8 +257,11 @@ const eraseFromChanges = async (
   const rows = candidates.flatMap(({ id, registros, chaves }) => {
     const own = [personIn([], cpf), ...chaves.flatMap((key) => finders.get(key) ?? [])];
     const namesPerson: NamesPerson = (text) => own.some((finds) => finds(text));
-    const isNamed = registros.includes(`"${cpf}"`) || hasTexts(registros, namesPerson);
-    return isNamed ? [{ id, registros: withoutTexts(registros, namesPerson) }] : [];
+    const known = erased.filter(({ tipo, chave }) => chaves.includes(`${tipo} ${chave}`));
+    const ids = new Map([...idsNaming([registros], cpf), ...known.flatMap((each) => [...each.ids])]);
+    const isNamed =
+      registros.includes(`"${cpf}"`) || hasTexts(registros, namesPerson) || hasIds(registros, ids);
+    return isNamed ? [{ id, registros: withoutIds(withoutTexts(registros, namesPerson), ids) }] : [];
   });
   for (const { id, registros } of rows)
     await tx.query(

@@ -104,6 +104,11 @@ const removeObjects = async (db: Pool, store: Store, now: Date): Promise<number>
         await store.remove(objectKey(sha256));
         removed += 1;
       }
+      // A contract that other orders use is a template, and says nothing about the person.
+      await tx.query(
+        'DELETE FROM released_files WHERE sha256 = ANY ($1) AND (is_contract OR sha256 <> ALL ($2))',
+        [rows.map(({ sha256 }) => sha256), rows.filter(({ isUsed }) => isUsed).map(({ sha256 }) => sha256)],
+      );
       return rows.length === 0;
     });
     if (isDone) return removed;

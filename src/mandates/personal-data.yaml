@@ -20,6 +20,7 @@
     mandate_analyses: { plain: cnpj }
     mandate_subscriptions: { deleted: email, kept: client_id subject rights }
     documentos_a_remover: { plain: hash_sha256 }
+    released_files: { plain: sha256 person_id }
     respostas_revisao:
       erased: parte acerto documento contrato_id
       kept: revisor revogada_por teto_aprovado_por

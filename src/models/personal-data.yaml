@@ -1,11 +1,14 @@
 # The format is in src/platform/privacy/catalogue.ts.
 - name: models
   purpose: Decide applications for credit, and review these decisions
-  people: Applicants, by a CPF in the application's id, variables or review
+  people: Applicants, by the opaque id of the `customer`, or a CPF in the application's id, variables or review
   ground: Credit protection (LGPD, art. 7, X; art. 20)
   retention: The retention period of the model's decisions
   tables:
-    decisoes_credito: { kept: proposta_id variaveis cliente_id, plain: decisao_id modelo area_id decisao requisicao snapshots }
+    decisoes_credito:
+      kept: proposta_id variaveis cliente_id pessoa_id
+      personId: pessoa_id
+      plain: decisao_id modelo area_id decisao requisicao snapshots
     revisoes_decisao: { kept: pedida_por pedido respondida_por resposta, text: pedido resposta, plain: decisao_id resultado }
     model_versions:
       kept: declaration trained_by

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import type { Partners } from '../partners/partners.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
+import type { PersonIds } from '../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../platform/security/signing-keys.ts';
 import type { Decisions } from '../quorum/quorum.ts';
-import type { PersonIds } from './person-ids.ts';
 
 export type OrdersDeps = {
   db: Pool;

@@ -60,25 +60,42 @@ const keptBy = (row: OrderRow, held: ReadonlySet<string>, now: Date): PersonsOrd
     : { ground: 'retention', until: row.excluir_em };
 };
 
-/** How many files go with their orders, and how many signed ones stay because something else has them too. */
+/** How many files await their removal, and how many stay because something else has them too. */
 export type OrderFiles = { readonly released: number; readonly shared: number };
 
-/** What an erasure of these orders does with their scans, contracts and signed PDFs. */
-export const filesOfOrders = async (
+const papersSql = `SELECT hash_sha256 AS sha256, hash_sha256 IS NOT DISTINCT FROM e.pedido->'contract'->>'sha256' AS is_contract
+  FROM papeis_assinados JOIN envelopes e USING (envelope_id) WHERE envelope_id = ANY ($1)`;
+
+/**
+ * The files that outlive a person's deleted orders and mandate entries.
+ * @param orders those to count as deleted already, for a dry run
+ */
+export const filesOfPerson = async (
   db: Pool,
-  orders: readonly Pick<PersonsOrder, 'orderId'>[],
+  personIds: readonly string[],
+  orders: readonly Pick<PersonsOrder, 'orderId'>[] = [],
 ): Promise<OrderFiles> => {
   const { rows } = await db.query<OrderFiles>(
     `SELECT count(*) FILTER (WHERE NOT is_shared)::int AS released,
        count(*) FILTER (WHERE is_shared AND NOT is_contract)::int AS shared
-     FROM papeis_assinados p JOIN envelopes e USING (envelope_id), LATERAL (SELECT
-       p.hash_sha256 IS NOT DISTINCT FROM e.pedido->'contract'->>'sha256' AS is_contract,
-       EXISTS (SELECT FROM papeis_assinados o WHERE o.hash_sha256 = p.hash_sha256 AND o.envelope_id <> ALL ($1))
-         OR EXISTS (SELECT FROM documentos_mandato d WHERE d.hash_sha256 = p.hash_sha256) AS is_shared) f
-     WHERE envelope_id = ANY ($1)`,
-    [orders.map(({ orderId }) => orderId)],
+     FROM (${papersSql} UNION SELECT sha256, is_contract FROM released_files WHERE person_id = ANY ($2)) p, LATERAL (SELECT
+       EXISTS (SELECT FROM papeis_assinados o WHERE o.hash_sha256 = p.sha256 AND o.envelope_id <> ALL ($1))
+         OR EXISTS (SELECT FROM documentos_mandato d WHERE d.hash_sha256 = p.sha256) AS is_shared) f`,
+    [orders.map(({ orderId }) => orderId), personIds],
   );
   return rows[0] ?? { released: 0, shared: 0 };
+};
+
+/** Records that these orders' files are about a person. Deleting an order does so only for its participants and signers. */
+export const rememberFiles = async (
+  db: Pool,
+  personId: string,
+  orders: readonly Pick<PersonsOrder, 'orderId'>[],
+): Promise<void> => {
+  await db.query(
+    `INSERT INTO released_files (sha256, is_contract, person_id) SELECT *, $2::text FROM (${papersSql}) p ON CONFLICT DO NOTHING`,
+    [orders.map(({ orderId }) => orderId), personId],
+  );
 };
 
 /**

@@ -35,12 +35,12 @@ export {
   eraseOrders,
   eraseOrphanedMessages,
   eraseStoredMessages,
-  filesOfOrders,
+  filesOfPerson,
   type OrderFiles,
   ordersOfPerson,
   type PersonsOrder,
+  rememberFiles,
 } from './erasure.ts';
-export { personIds, personIdsFromKeys } from './person-ids.ts';
 export { releaseLostUses } from './restore/limit-uses.ts';
 export { replayOrders } from './restore/replay.ts';
 export { reviewRoutes } from './review/routes.ts';

@@ -1,4 +1,3 @@
-import { personIds } from '../orders/orders.ts';
 import { type CliContext, withOpened } from '../platform/cli/context.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
@@ -10,6 +9,7 @@ import { holderName } from '../platform/ledger/leases.ts';
 import { openLog } from '../platform/log.ts';
 import { mailQueue } from '../platform/messaging/mail.ts';
 import { callbackProblem, webhookPolicy } from '../platform/messaging/webhooks.ts';
+import { personIds } from '../platform/privacy/person-ids.ts';
 import { publicUrl } from '../platform/public-url.ts';
 import { installationSecret } from '../platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';

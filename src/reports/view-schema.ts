@@ -216,8 +216,11 @@ export const subjectReportSchema = z
       namedByOthers: z.int().describe("Versions of other people's records that name the person."),
       documents: held,
     }),
+    creditDecisions: held.describe('Credit decisions that were requested with the person as `customer`.'),
     database: held.describe('Every database column that has the person, with its ground and retention.'),
-    store: held.describe('Folders of the object store with text that has the CPF.'),
+    store: held.describe(
+      'Folders of the object store with the CPF in a text, or with files of erased records.',
+    ),
     lake: held.describe(
       "Every lake table that has the CPF, with the person's rows if the table declares them.",
     ),
@@ -234,6 +237,7 @@ export const subjectReportSchema = z
         archive: { snapshotId: null, orders: [], participantMetadata: [], participantEvents: [] },
         issuedReports: [],
         mandates: { record: [], companies: [], namedByOthers: 0, documents: [] },
+        creditDecisions: [],
         database: [],
         store: [],
         lake: [],

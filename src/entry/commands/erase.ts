@@ -21,6 +21,7 @@ import { jsonOption } from '../../platform/cli/json-option.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
+import { idsOfPerson } from '../../platform/privacy/person-ids.ts';
 import {
   type DatabaseFinding,
   identify,
@@ -94,7 +95,8 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
     );
     const at = new Date();
     const [by, heldAreas, person] = [localUser(), await areasOnLegalHold(db), await identify(db, cpf)];
-    const request = { cpf, reference, by, at, dryRun, heldAreas, reports: archive?.reports ?? [] };
+    const personIds = await idsOfPerson(journal, cpf);
+    const request = { cpf, personIds, reference, by, at, dryRun, heldAreas, reports: archive?.reports ?? [] };
     const { desk, ...others } = await erasePerson(journal, request);
     // Erase from the lake only after the erasure is journaled, so that a restore cannot partly undo it.
     const inLake = await withLakeDeps({ config, pool: db, lake }, (deps) => eraseFromLake(deps, request));
@@ -108,7 +110,7 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
       await copyPurger(config, store)(prefixes);
     }
     const { found, unsearched } = await searchConsorcio(db, config.CONSORCIO_URL, cpf);
-    const database = [...(await searchDatabase(db, person)), ...found];
+    const database = [...(await searchDatabase(db, person, personIds)), ...found];
     const { remaining, expiring } = leftoversOf({
       ...{ dryRun, desk, mandates: others.mandates, isHeld: heldAreas.length > 0, database, lake: inLake },
       store: await searchStore(store, cpf),

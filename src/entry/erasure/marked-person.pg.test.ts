@@ -18,6 +18,7 @@ import { testAuthority } from '../../../test/services/signing-authority.ts';
 import { register as consolidate } from '../../consolidate/cli.ts';
 import { createTag, loadTable } from '../../lake/lake.ts';
 import { register as load } from '../../load/cli.ts';
+import { removeExpiredMandates } from '../../mandates/jobs.ts';
 import { register as modelCommands } from '../../models/cli.ts';
 import { definePipeline } from '../../pipelines/definition/define.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
@@ -464,6 +465,14 @@ describe('a credit decision', () => {
 });
 
 describe('a signed PDF', () => {
+  const removeFiles = () =>
+    removeExpiredMandates({
+      db: desk.db,
+      store: desk.parts.store.store,
+      clock: () => new Date(Date.now() + 2 * 86_400_000),
+      retentionDays: 3_650,
+    });
+
   it('is in the answer, and is listed until its file is removed', async () => {
     const cpf = '77100333342';
     const { key, signed } = await orderSignedBy('Zeca Testemunha', cpf);
@@ -475,6 +484,9 @@ describe('a signed PDF', () => {
     expect(answer).toMatchObject({ exitCode: 0, desk: { erased: [key] } });
     expect(await placesWith([cpf, dotted(cpf), 'Zeca'])).toEqual(['store mandates/documents/']);
     expect(listed(answer)).toContain('store mandates/documents/');
+    expect(listed(await erase(cpf))).toEqual(['store mandates/documents/']);
+    await removeFiles();
+    expect([listed(await erase(cpf)), await placesWith(['Zeca'])]).toEqual([[], []]);
   });
 
   it('remains under a hold on another area, or if another order has it too', async () => {
@@ -488,8 +500,12 @@ describe('a signed PDF', () => {
     await desk.db.query(
       `INSERT INTO archive_areas (area_id, hold_reason, hold_since, hold_by) VALUES ('CRD01', 'P', now(), 'x')`,
     );
-    const answer = await erase(cpf);
+    const [answer, again] = [await erase(cpf), await erase(cpf)];
     await desk.db.query('DELETE FROM archive_areas');
+    expect([again.exitCode, again.remaining]).toEqual([1, answer.remaining]);
+    await removeFiles();
+    expect(await erase(cpf)).toMatchObject({ exitCode: 1, remaining: answer.remaining.slice(1) });
+    expect((await answerFor(cpf)).store).toMatchObject([{ folder: 'mandates/documents/', objects: 1 }]);
     expect([answer.exitCode, ...answer.remaining.map(({ why }) => why)]).toEqual([
       1,
       expect.stringContaining('legal hold'),
@@ -546,6 +562,44 @@ describe("a mandate's texts", () => {
     expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
     expect(await placesWith([cpf, dotted(cpf), 'RITA', 'Marcada"'])).toEqual([]);
   });
+});
+
+it("replaces an instrument's id that names the person, and lists it while another's entry cites it", async () => {
+  const [cpf, company] = ['11144477735', '11222333000181'];
+  const apply = (ata: string) =>
+    desk.apply({
+      companies: [
+        {
+          cnpj: company,
+          name: 'Beta Ltda',
+          instruments: [
+            { id: 'proc-iolanda', kind: 'procuracao' },
+            { id: ata, kind: 'ata' },
+            { id: 'ata-brandao', kind: 'ata' },
+          ],
+          people: [
+            {
+              cpf,
+              name: 'Iolanda Brandão',
+              role: 'diretor',
+              until: '2021-01-01',
+              instrument: 'proc-iolanda',
+            },
+            { cpf: osvaldo, name: 'Osvaldo Brandão', role: 'diretor', instrument: ata },
+          ],
+          rules: [{ power: '*', signers: [{ diretor: 1 }] }],
+        },
+      ],
+    });
+  await apply('saidaIolandaBrandao');
+  expect(await erase(cpf)).toMatchObject({ exitCode: 1, mandates: { kept: [{ record: company }] } });
+  await apply('ata-2021');
+  expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
+  expect(await placesWith([cpf, 'iolanda', 'Iolanda'])).toEqual([]);
+  const { text } = await desk.call('GET', `/v1/mandates/companies/${company}`, {
+    as: await desk.own('mandates:read'),
+  });
+  expect(text).toContain('ata-brandao');
 });
 
 it('lists the person in alerts and among the members of a consórcio', async () => {
@@ -650,6 +704,7 @@ describe('the lake', () => {
   it('is in the record of processing, and explains who reads a model', async () => {
     const record = await run(access, 'access', 'record');
     expect(record).toContain('| participantes.documento | erased |');
+    expect(record).toContain('| consorcio.consorciado.documento | kept |');
     expect(record).toContain('| cpf | masked | delete | 30 days after fim | Contrato |');
     expect(await run(access, 'access', 'explain', '--table', 'gold.rendas')).toContain(
       'titular masked: a copy of silver.clientes.cpf',

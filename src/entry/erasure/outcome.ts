@@ -34,6 +34,7 @@ const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): stri
     rebuild: 'it was built from erased rows; run its pipeline or consolidation',
     source: `it is built from records in ${ref} that have the CPF; keep the CPF as a personal column that declares erase`,
     dropped: `the table was dropped, and its files stay for a restore until ${until}`,
+    scored: 'it has batch scores of the person; score the batch again without them',
     deleted_rows: `a file still has deleted rows; run \`lastro table compact ${table}\``,
   })[ground];
 
@@ -60,11 +61,15 @@ export const leftoversOf = ({
     (each) => !isExported(each) && !(dryRun && each.table === archivedOrdersTable),
   );
   const hasExports = desk.erased.length > 0 || lake.remaining.some(isExported);
+  const decisions = database.filter(
+    ({ table, column }) => table === 'decisoes_credito' && column === 'pessoa_id',
+  );
   const expires = (place: string, when: string) => ({ place, rows: null, when });
   const hasFiles = mandates.documents.removed + desk.files.released > 0;
   const keptFiles = [
     hasFiles && isHeld && 'files of the erased orders stay until no area is under a legal hold',
-    desk.files.shared > 0 && 'another order or a mandate has the same signed file as an erased order',
+    desk.files.shared > 0 &&
+      'another order or a mandate has the same signed file as an erased order or entry',
   ].filter((why) => why !== false);
   return {
     remaining: [
@@ -75,6 +80,11 @@ export const leftoversOf = ({
         place: `lake ${each.table}`,
         rows: each.rows || null,
         why: lakeGround(each),
+      })),
+      ...decisions.map(({ rows }) => ({
+        place: 'lake gold.decisoes_credito',
+        rows,
+        why: 'a copy of the credit decisions, which goes when they do',
       })),
       ...store.map(({ folder, retention }) => ({
         place: `store ${folder}`,

@@ -6,11 +6,16 @@ import { readCatalogue, treatments } from '../../platform/privacy/catalogue.ts';
 
 const activitiesOf = () =>
   readCatalogue()
-    .map(({ tables, store, ...activity }) => ({
+    .map(({ tables, external, store, ...activity }) => ({
       ...activity,
-      columns: Object.entries(tables).flatMap(([table, declared]) =>
-        treatments.flatMap((erasure) => declared[erasure].map((column) => ({ table, column, erasure }))),
-      ),
+      columns: [
+        ...Object.entries(tables).flatMap(([table, declared]) =>
+          treatments.flatMap((erasure) => declared[erasure].map((column) => ({ table, column, erasure }))),
+        ),
+        ...Object.entries(external).flatMap(([table, columns]) =>
+          columns.map((column) => ({ table, column, erasure: 'kept' as const })),
+        ),
+      ],
       store: store.filter(({ erasure }) => erasure !== 'plain'),
     }))
     .filter(({ columns, store }) => columns.length + store.length > 0);

@@ -3,7 +3,7 @@ import { archivedOrdersTable } from '../../archive/archive.ts';
 import { type Lake, narrowUndoneReaders, openConfiguredLake, replayEndedAccess } from '../../lake/lake.ts';
 import { replayMandates } from '../../mandates/mandates.ts';
 import { replayModels } from '../../models/models.ts';
-import { personIdsFromKeys, replayOrders } from '../../orders/orders.ts';
+import { replayOrders } from '../../orders/orders.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { endRestoredSessions } from '../../platform/http/session/store.ts';
@@ -16,6 +16,7 @@ import { watchJournal } from '../../platform/journal/watch.ts';
 import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
+import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
 import { openConfiguredLinks } from '../../platform/store/configured-links.ts';
 import { replayDeletedSchedules } from '../../reports/reports.ts';
 

@@ -5,10 +5,11 @@ import { eraseFromMandates, type MandateErasure } from '../../mandates/mandates.
 import {
   eraseOrders,
   eraseOrphanedMessages,
-  filesOfOrders,
+  filesOfPerson,
   type OrderFiles,
   ordersOfPerson,
   type PersonsOrder,
+  rememberFiles,
 } from '../../orders/orders.ts';
 import {
   addJournalEntry,
@@ -19,6 +20,7 @@ import {
 } from '../../platform/journal/journal.ts';
 import { type Backlog, bodiesOf } from '../../platform/journal/replay.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { idsOfPerson } from '../../platform/privacy/person-ids.ts';
 import { redactMentions } from '../../platform/privacy/redact.ts';
 import { identify } from '../../platform/privacy/search.ts';
 import {
@@ -65,14 +67,15 @@ const eraseFreeText = async (db: Pool, request: PersonErasure): Promise<void> =>
  * and free text are kept
  */
 const eraseFromDatabase = async (
-  db: Pool,
+  journal: Journal,
   request: PersonErasure & { readonly isHeld: boolean },
 ): Promise<PersonErased> => {
   const { cpf, by, at, reference, dryRun } = request;
-  const { until } = request;
+  const [{ db }, { until }] = [journal, request];
+  const personIds = await idsOfPerson(journal, cpf);
+  const [personId = ''] = personIds;
   const orders = (await ordersOfPerson(db, cpf, at)).filter(({ createdAt }) => !until || createdAt <= until);
   const erased = orders.filter(({ kept }) => kept === null);
-  const files = await filesOfOrders(db, erased);
   const reports = [
     ...new Set([
       ...(await reportsOnPerson(db, cpf)),
@@ -85,10 +88,12 @@ const eraseFromDatabase = async (
     // Redact free text before deleting the records, because they hold the names to search for and a rerun
     // could not find them.
     if (!request.isHeld) await eraseFreeText(db, request);
+    await rememberFiles(db, personId, erased);
     await eraseOrders(db, erased, { by, at, reference });
     await eraseOrphanedMessages(db, cpf, at);
   }
-  const mandates = await eraseFromMandates(db, cpf, request);
+  const mandates = await eraseFromMandates(db, cpf, { ...request, personId });
+  const files = await filesOfPerson(db, personIds, erased);
   return { desk: { erased, kept: orders.filter(({ kept }) => kept !== null), files }, mandates, reports };
 };
 
@@ -114,9 +119,9 @@ export const erasePerson = async (
 ): Promise<PersonErased> => {
   const { heldAreas } = request;
   const isHeld = heldAreas.length > 0;
-  if (request.dryRun) return eraseFromDatabase(journal.db, { ...request, isHeld });
+  if (request.dryRun) return eraseFromDatabase(journal, { ...request, isHeld });
   const subject = (await subjectHasher(journal))(request.cpf);
-  const done = await eraseFromDatabase(journal.db, { ...request, isHeld });
+  const done = await eraseFromDatabase(journal, { ...request, isHeld });
   const { reference, by, at } = request;
   const orders = done.desk.erased.map(({ orderId }) => orderId);
   await addJournalEntry(journal.db, entryKind, {
@@ -158,12 +163,14 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
       'SELECT envelope_id AS "orderId", area_id AS "areaId" FROM envelopes WHERE envelope_id = ANY ($1)',
       [erasure.orders],
     );
+    const cpf = cpfs.get(erasure.subject);
+    const [personId] = cpf === undefined ? [] : await idsOfPerson(journal, cpf);
+    if (personId) await rememberFiles(db, personId, rows);
     await eraseOrders(db, rows, erasure);
     await expireReports(db, erasure.reports, erasure.at);
     orders += rows.length;
-    const cpf = cpfs.get(erasure.subject);
     if (cpf === undefined) continue;
-    const { desk, mandates } = await eraseFromDatabase(db, {
+    const { desk, mandates } = await eraseFromDatabase(journal, {
       ...erasure,
       cpf,
       dryRun: false,

@@ -22,6 +22,7 @@ import {
 } from './erase-table.ts';
 import { erasedVersionsSql } from './history.ts';
 import { anyOf, mentionSql, rowMentionSql } from './mentions.ts';
+import { findPersonIds } from './person-ids.ts';
 import { isOthersSql, type RawSource, rawRule } from './raw-rows.ts';
 import { erasedSlice, personEdit } from './responses.ts';
 import {
@@ -41,6 +42,8 @@ export type LakeDeps = ErasureDeps & { readonly policies: Policies };
 
 export type LakeRequest = ErasureRequest & {
   readonly dryRun: boolean;
+  /** The person's opaque ids. Rows that have one are listed, and not erased. */
+  readonly personIds?: readonly string[];
   /** Leaves earlier snapshots alone: a restored database may delete nothing until it is reconciled. */
   readonly keepsSnapshots?: boolean;
 };
@@ -48,10 +51,11 @@ export type LakeRequest = ErasureRequest & {
 /**
  * A table that still has the person. `rebuild`: it has their data without their CPF. `pinned`: in the branch or tag `ref`.
  * `source`: it is built from the table `ref`, which keeps the CPF. `dropped`: in the files of a dropped table.
+ * `scored`: it has their opaque id.
  */
 export type LakeRemainder = Omit<Left, 'ground'> & {
   readonly table: string;
-  readonly ground: Left['ground'] | 'pinned' | 'rebuild' | 'source' | 'dropped';
+  readonly ground: Left['ground'] | 'pinned' | 'rebuild' | 'source' | 'dropped' | 'scored';
   readonly ref: string | null;
 };
 
@@ -338,6 +342,14 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
   for (const [name, done] of visited)
     if (done?.left.length && name.startsWith('bronze.'))
       remaining.push(...(await silversWithoutCpf(walk, name)));
+  for (const [table, governed] of tables) {
+    if ((await builtInTables()).has(table)) continue;
+    const { rows, pins, isInSnapshots } = await findPersonIds(deps, governed, request.personIds ?? []);
+    const remainder = { table, columns: [], until: null };
+    if (rows > 0) remaining.push({ ...remainder, rows, ground: 'scored', ref: null });
+    for (const pin of pins) remaining.push({ ...remainder, ...pin, ground: 'pinned' });
+    if (isInSnapshots && !inSnapshots.includes(table)) inSnapshots.push(table);
+  }
   for (const each of await findInDropped(deps, request.cpf))
     remaining.push({ ...each, ground: 'dropped', ref: null });
   return { erased, remaining, expiring, inSnapshots };

@@ -154,13 +154,19 @@ export const eraseTable = (
     return { rows, files: replace.length, columns, left: merged(left) };
   });
 
+/** A CPF, or a SQL condition for a person's rows in a snapshot. */
+type Sought = string | ((plan: ScanPlan) => string);
+
+const soughtSql = (plan: ScanPlan, sought: Sought): string =>
+  typeof sought === 'string' ? rowMentionSql(plan, sought) : sought(plan);
+
 /** The branches and tags whose snapshots have the person, with how many rows. A credit model pins its data by a tag. */
-export const pinsOf = async (deps: ErasureDeps, table: Table, cpf: string) => {
+export const pinsOf = async (deps: ErasureDeps, table: Table, sought: Sought) => {
   const pins: { ref: string; rows: number }[] = [];
   for (const ref of Object.keys(table.metadata.refs).filter((name) => name !== 'main')) {
     const plan = await planFiles(deps.lake, table, { ref });
-    const files = await filesWith(deps, plan, rowMentionSql(plan, cpf));
-    const [rows = 0] = await countRows(deps, { ...plan, files }, [rowMentionSql(plan, cpf)]);
+    const files = await filesWith(deps, plan, soughtSql(plan, sought));
+    const [rows = 0] = await countRows(deps, { ...plan, files }, [soughtSql(plan, sought)]);
     if (files.length > 0) pins.push({ ref, rows });
   }
   return pins;
@@ -170,14 +176,14 @@ export const pinsOf = async (deps: ErasureDeps, table: Table, cpf: string) => {
 export const isInEarlierSnapshots = async (
   deps: ErasureDeps,
   table: Table,
-  cpf: string,
+  sought: Sought,
 ): Promise<boolean> => {
   const seen = new Set((await planFiles(deps.lake, table)).files.map(({ file }) => file.path));
   const isNew = ({ file }: ScanFile): boolean => !seen.has(file.path) && Boolean(seen.add(file.path));
   for (const { 'snapshot-id': snapshotId } of table.metadata.snapshots) {
     const plan = await planFiles(deps.lake, table, { snapshotId });
     const files = plan.files.filter(isNew);
-    if ((await filesWith(deps, { ...plan, files }, rowMentionSql(plan, cpf))).length > 0) return true;
+    if ((await filesWith(deps, { ...plan, files }, soughtSql(plan, sought))).length > 0) return true;
   }
   return false;
 };

@@ -88,8 +88,12 @@ const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable, cpf: 
 };
 
 /** The tables in which a dry run of an erasure finds the person. */
-export const findInLake = async (deps: LakeDeps, cpf: string): Promise<LakeHolding[]> => {
-  const request = { cpf, at: deps.lake.clock(), heldAreas: [], dryRun: true };
+export const findInLake = async (
+  deps: LakeDeps,
+  cpf: string,
+  personIds: readonly string[] = [],
+): Promise<LakeHolding[]> => {
+  const request = { cpf, personIds, at: deps.lake.clock(), heldAreas: [], dryRun: true };
   const { erased, remaining, expiring, inSnapshots } = await eraseFromLake(deps, request);
   const found = Map.groupBy(
     [...erased, ...remaining.filter(({ ground }) => ground !== 'dropped')],

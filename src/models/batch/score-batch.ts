@@ -11,10 +11,12 @@ import {
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
+import { personIdSql } from '../../platform/privacy/person-ids.ts';
 import { maxReasons, minReasonPoints } from '../decisions/reasons.ts';
 import { referralSql } from '../decisions/referral.ts';
 import { addFeatures, lacksKey } from '../features/add-features.ts';
 import { featureNames } from '../features/declaration.ts';
+import { isValidKeySql, keySql } from '../features/key-sql.ts';
 import { doubleSql, pointsSql, unknownSql, valueSql } from '../scorecard/score-sql.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { currentSnapshots, people, requireExactCategories } from '../training/people.ts';
@@ -36,6 +38,8 @@ export type BatchRequest = {
   readonly key: string;
   /** The table whose rows are replaced by the scores. */
   readonly table: string;
+  /** PERSON_ID_KEY, from which the opaque ids of the customers are derived. */
+  readonly personIdKey: Uint8Array;
   /** Features are computed as they were known at this instant. Default: now. */
   readonly at?: Date | undefined;
   readonly signal?: AbortSignal;
@@ -116,11 +120,24 @@ const evidenceColumns = ({ card, features }: Artefact) =>
       } as const,
     }));
 
+const personColumn = {
+  name: 'pessoa_id',
+  type: 'string',
+  doc: 'Identificador opaco do CPF do cliente',
+} as const;
+
+const scoresPeople = ({ customer, features }: Artefact): boolean =>
+  customer !== undefined && features?.[0]?.keyType !== 'cnpj';
+
 /**
  * Opens or creates the output table, and adds any columns that an earlier release or version did not write.
  */
 const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact): Promise<Table> => {
-  const wanted = [...columns, ...evidenceColumns(artefact).map(({ column }) => column)];
+  const wanted = [
+    ...columns,
+    ...evidenceColumns(artefact).map(({ column }) => column),
+    ...(scoresPeople(artefact) ? [personColumn] : []),
+  ];
   const definition = {
     columns: wanted,
     owner: `credit model ${artefact.model}`,
@@ -138,8 +155,8 @@ const openOutput = async ({ lake }: TrainDeps, name: string, artefact: Artefact)
           name,
           added.map((add) => ({ add })),
         );
-  const evidence = [...present, ...added.map((column) => column.name)].filter((each) =>
-    /^(valor|categoria)_/.test(each),
+  const evidence = [...present, ...added.map((column) => column.name)].filter(
+    (each) => each === personColumn.name || /^(valor|categoria)_/.test(each),
   );
   return evidence.length === 0
     ? table
@@ -160,7 +177,10 @@ const readRows = async (
   if (customer === undefined) return readQuery(deps, query, { signal });
   const snapshots = await currentSnapshots(deps, { applications: 'SELECT 1', features: [...features] });
   const { relation, columns } = await readWithKey(deps, query, { key: customer, id: key }, { signal });
-  const keyed = { relation: `(SELECT *, ${quoteName(key)} AS _id FROM ${relation})`, columns };
+  const keyed = {
+    relation: `(SELECT *, ${quoteName(key)} AS _id, ${keySql(quoteName(customer), {})} AS _cpf FROM ${relation})`,
+    columns,
+  };
   const rows = await addFeatures(deps, keyed, { area, customer, features }, { at, snapshots, signal });
   // The key may be the customer's column, which the join omits.
   return key === customer
@@ -202,7 +222,7 @@ const gatherRows = async (
   deps: TrainDeps,
   artefact: Artefact,
   source: QueryResult,
-  key: string,
+  { key, personIdKey }: BatchRequest,
 ): Promise<void> => {
   const { characteristics } = artefact.card;
   requireColumns('--from', source.columns, [key, ...characteristics.map(({ variable }) => variable)]);
@@ -214,9 +234,12 @@ const gatherRows = async (
     ({ variable, kind }) => `${valueSql(variable, kind)} AS ${quoteName(variable)}`,
   );
   values.push(`${artefact.customer === undefined ? 'false' : lacksKey} AS ${lacksKey}`);
+  const id = scoresPeople(artefact) ? personIdSql(`lpad(_cpf::VARCHAR, 11, '0')`, personIdKey) : undefined;
+  if (id) values.push(`CASE WHEN ${isValidKeySql('_cpf', {})} THEN ${id.sql} END AS _pessoa`);
   const { connection } = deps.session;
   await connection.run(
     `CREATE OR REPLACE TABLE ${people} AS SELECT ${quoteName(key)}::VARCHAR AS _chave, ${values.join(', ')} FROM ${await readNumbers(deps, artefact, source)}`,
+    id?.parameters,
   );
   const [keys] = await allRows(
     connection,
@@ -246,10 +269,11 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
       const { approve, calibration } = artefact;
       const at = request.at ?? run.at;
       const source = await readRows(deps, artefact, { ...request, at }, run.signal);
-      await gatherRows(deps, artefact, source, request.key);
+      await gatherRows(deps, artefact, source, request);
       const evidence = evidenceColumns(artefact).map(
         ({ variable, column }) => `${quoteName(variable)} AS ${quoteName(column.name)}, `,
       );
+      if (scoresPeople(artefact)) evidence.push(`_pessoa AS ${personColumn.name}, `);
       const { score, card } = await scoresOf(deps, artefact);
       const spelled = { ...artefact, card };
       await session.connection.run(`CREATE OR REPLACE TABLE pontuadas AS

@@ -5,6 +5,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { writeOutputFile } from '../../platform/files/output-file.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { installationSecret } from '../../platform/security/installation-secrets.ts';
 import { scoreBatch } from '../batch/score-batch.ts';
 import { openModelDeps } from '../dependencies.ts';
 import { validationReport } from '../report/validation-report.ts';
@@ -66,6 +67,7 @@ export const scoreCommand = async (
       sql,
       key,
       table,
+      personIdKey: Buffer.from(await installationSecret(context.config(), deps.pool, 'PERSON_ID_KEY'), 'hex'),
       at: at === undefined ? undefined : new Date(at),
       signal: context.signal,
     });

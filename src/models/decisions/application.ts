@@ -19,7 +19,7 @@ export const applicationSchema = z
       .min(1)
       .optional()
       .describe(
-        "The customer's key, such as a CPF, by which the champion's features are computed. It is not stored.",
+        "The customer's key, such as a CPF, by which the champion's features are computed. Only an opaque id of a CPF is stored.",
       ),
     variables: z
       .record(z.string().max(100), value)

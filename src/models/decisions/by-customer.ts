@@ -97,3 +97,7 @@ export const withholdUnreadable = async (
   }
   return shown;
 };
+
+/** The CPF of an application's customer, if it names one who can be a person. */
+export const cpfOfCustomer = ({ features }: Artefact, { customer }: Application): string | undefined =>
+  customer === undefined || features?.[0]?.keyType === 'cnpj' ? undefined : readDocument(customer, 'cpf');

@@ -5,6 +5,7 @@ import { keyOfBody, previousResponse, respondOnce } from '../../platform/http/id
 import { Problem } from '../../platform/http/problem.ts';
 import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import { type Db, prepared, transaction } from '../../platform/postgres/pool.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import { newId } from '../../shared/ids.ts';
 import { notifyArea } from '../events.ts';
 import { featureNames } from '../features/declaration.ts';
@@ -15,13 +16,17 @@ import { loadWithCutOff } from '../versions/cut-off.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { loadArtefact } from '../versions/versions.ts';
 import { type Application, readVariables } from './application.ts';
-import { type LookupDeps, withFeatures } from './by-customer.ts';
+import { cpfOfCustomer, type LookupDeps, withFeatures } from './by-customer.ts';
 import { decide } from './decide.ts';
 import { insertReview, newReview } from './open-review.ts';
 import { needsReferral } from './referral.ts';
 import { type DecisionView, decisionView, type StoredDecision, selectDecisions } from './view.ts';
 
-export type DecisionDeps = OutboxDeps & { readonly db: Pool; readonly clock: () => Date };
+export type DecisionDeps = OutboxDeps & {
+  readonly db: Pool;
+  readonly clock: () => Date;
+  readonly idOf: PersonIds;
+};
 
 export type Caller = { readonly principal: Principal; readonly requestId: string };
 
@@ -29,8 +34,8 @@ const insertSql = prepared(
   'models.decide',
   `INSERT INTO decisoes_credito (decisao_id, modelo, versao, area_id, proposta_id, data_decisao, pontuacao, probabilidade,
      decisao, explorada, propensao, valor_solicitado, variaveis, desafiante, desafiante_pontuacao, cliente_id, requisicao,
-     encaminhada, corte, snapshots)
-   VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20)`,
+     encaminhada, corte, snapshots, pessoa_id)
+   VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21)`,
 );
 
 const evidenceOf = (
@@ -39,7 +44,8 @@ const evidenceOf = (
     propensity,
     challenger,
     shadow,
-  }: { propensity: number; challenger: number | undefined; shadow: number | null },
+    personId,
+  }: { propensity: number; challenger: number | undefined; shadow: number | null; personId: string | null },
   { principal, requestId }: Caller,
 ) =>
   insertSql([
@@ -63,6 +69,7 @@ const evidenceOf = (
     kept.referred,
     kept.cutOff,
     kept.snapshots && JSON.stringify(kept.snapshots),
+    personId,
   ]);
 
 const scorePerson = async ({ card, onnx }: Artefact, variables: Person): Promise<Scored> =>
@@ -160,7 +167,9 @@ export const decideApplication = async (
     review,
   };
   const { decisionId, areaId, applicationId } = kept;
-  const evidence = evidenceOf(kept, { propensity, challenger, shadow }, { principal, requestId });
+  const cpf = cpfOfCustomer(artefact, application);
+  const personId = cpf === undefined ? null : deps.idOf(cpf);
+  const evidence = evidenceOf(kept, { propensity, challenger, shadow, personId }, { principal, requestId });
   const answer = {
     status: 201,
     location: `/v1/decisions/${decisionId}`,

@@ -5,6 +5,7 @@ import { cpfOf } from '../../../sandbox/documents.ts';
 import { csvOf, seeded } from '../../../test/models/applicants.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
+import { register as eraseCommand } from '../../entry/commands/erase.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
@@ -418,6 +419,33 @@ describe('personal data', () => {
       ),
     ).rejects.toThrow('is a personal column');
     await expect(trainingRows({ ...model, area: 'CRD02' })).rejects.toThrow('c.bureau is restricted');
+  });
+
+  test('in decisions and batch scores is found by the CPF, which they do not store', async () => {
+    const { id, cpf } = customers[100];
+    const score = (from) => desk.model('score', 'pf', '--from', from, '--key', 'id', '--table', 'c.notas');
+    const erase = async () => {
+      const env = { DATABASE_URL: desk.databaseUrl, LASTRO_HOME: desk.home };
+      const args = ['erase', cpf, '--reference', 'R-1', '--json'];
+      const { stdout } = await runCommand(eraseCommand, args, { pool: desk.db, env });
+      process.exitCode = undefined;
+      return JSON.parse(stdout);
+    };
+    const { decisionId } = (await post({ customer: punctuated(cpf) })).body;
+    await score('SELECT id, cpf FROM c.propostas');
+    const { body } = await desk.call('POST', '/v1/reports/subject', {
+      as: await desk.token('*', 'admin'),
+      body: { document: cpf, purpose: 'Pedido do titular 4711' },
+    });
+    expect(body.creditDecisions).toMatchObject([{ decisionId }]);
+    expect(body.lake).toContainEqual(expect.objectContaining({ table: 'c.notas', rows: 1 }));
+    const { remaining } = await erase();
+    for (const place of ['database decisoes_credito.pessoa_id', 'lake gold.decisoes_credito', 'lake c.notas'])
+      expect(remaining).toContainEqual(expect.objectContaining({ place, rows: 1 }));
+    await score(`SELECT id, cpf FROM c.propostas WHERE id::INT <> ${id}`);
+    const later = await erase();
+    expect(later.remaining.map(({ place }) => place)).not.toContain('lake c.notas');
+    expect(later.expiring.map(({ place }) => place)).toContain('lake c.notas');
   });
 
   test('is neither looked up nor shown once its column is protected', async () => {

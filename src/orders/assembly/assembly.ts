@@ -5,12 +5,12 @@ import { type JobContext, type Jobs, PermanentJobError, type Queue } from '../..
 import type { Log } from '../../platform/log.ts';
 import { planDeliveries } from '../../platform/messaging/outbox.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { DecisionFailure, type Decisions } from '../../quorum/quorum.ts';
 import { newId } from '../../shared/ids.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
-import type { PersonIds } from '../person-ids.ts';
 import { insertEvidence, type LoadedOrder, loadOrder, markProcessing } from '../store.ts';
 import { certify } from './certify.ts';
 import { decideOrder, UndecidableOrder } from './decision.ts';

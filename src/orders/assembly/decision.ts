@@ -1,5 +1,6 @@
 import { withoutAlias } from '../../partners/partners.ts';
 import { yieldAfter } from '../../platform/event-loop.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { type Decided, type Decisions, isInside, namesIn } from '../../quorum/quorum.ts';
 import {
@@ -10,7 +11,6 @@ import {
   type Participant,
   type PartyDecision,
 } from '../model.ts';
-import type { PersonIds } from '../person-ids.ts';
 import type { OrderRequest } from '../request/request.ts';
 import type { BoundResolution } from '../review/resolution.ts';
 import type { OrderFacts, PartyFacts, PartyPowers } from './facts.ts';

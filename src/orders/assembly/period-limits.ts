@@ -1,7 +1,7 @@
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { Group, Reservation } from '../../quorum/contract.ts';
 import type { OrderParty } from '../model.ts';
-import type { PersonIds } from '../person-ids.ts';
 import type { OrderFacts, PartyPowers } from './facts.ts';
 
 /**

@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import type { Pool } from 'pg';
 import { readPowersAsKnown } from '../../mandates/mandates.ts';
 import { withoutAlias } from '../../partners/partners.ts';
+import { type PersonIds, personIds } from '../../platform/privacy/person-ids.ts';
 import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
-import { type PersonIds, personIds } from '../person-ids.ts';
 import { type Reading, statusOf } from '../signing/powers.ts';
 import { checkParty, restrictedTo } from '../signing/sufficiency.ts';
 import {

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import { newId } from '../../shared/ids.ts';
 import { readActing } from '../assembly/limit-charges.ts';
 import { endWithoutVerdict } from '../cancellation.ts';
-import type { PersonIds } from '../person-ids.ts';
 import { type CloseDeps, closeSigning, type Ending } from '../signing/close.ts';
 import { readSigning, withdrawalCauses } from '../signing/state.ts';
 

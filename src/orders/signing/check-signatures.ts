@@ -1,4 +1,5 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { type Decisions, toVersion2 } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
@@ -7,7 +8,6 @@ import type { OrderFacts, PartyFacts } from '../assembly/facts.ts';
 import type { SignedAct } from '../assembly/limit-charges.ts';
 import { limitedCompanies, readUses } from '../assembly/period-limits.ts';
 import type { OrderDecision, PartyDecision } from '../model.ts';
-import type { PersonIds } from '../person-ids.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import type { LoadedOrder } from '../store.ts';
 import type { Reading } from './powers.ts';

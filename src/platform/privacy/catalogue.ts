@@ -24,6 +24,8 @@ const tableSchema = z.strictObject({
   kept: columns,
   /** Those of the `kept` columns that are free text, and so are searched for names and e-mail addresses too. */
   text: columns,
+  /** The one of the `kept` columns that has a person's opaque id instead of their CPF. */
+  personId: z.string().optional(),
   /** Cannot hold personal data: ids, states, hashes. */
   plain: columns,
   /** A SQL condition for rows that must not be redacted yet. */
@@ -52,6 +54,8 @@ const activitySchema = z.strictObject({
   ground: z.string(),
   retention: z.string(),
   tables: z.record(z.string(), tableSchema).default({}),
+  /** The personal columns, by table, in a database that Lastro only reads. An erasure keeps them. */
+  external: z.record(z.string(), columns).default({}),
   store: z.array(prefixSchema).default([]),
 });
 

@@ -45,8 +45,13 @@ export type DatabaseFinding = {
 /**
  * Searches every column of the catalogue, with one scan per table. Records are searched for the CPF alone, because a
  * name or a shared mailbox may be somebody else's; free text and outboxes for the aliases too.
+ * @param personIds the person's opaque ids
  */
-export const searchDatabase = async (db: Db, person: Person): Promise<DatabaseFinding[]> => {
+export const searchDatabase = async (
+  db: Db,
+  person: Person,
+  personIds: readonly string[],
+): Promise<DatabaseFinding[]> => {
   const found: DatabaseFinding[] = [];
   for (const declared of cataloguedTables()) {
     const { table, activity, expiresAfter } = declared;
@@ -55,6 +60,8 @@ export const searchDatabase = async (db: Db, person: Person): Promise<DatabaseFi
     );
     if (columns.length === 0) continue;
     const counts = columns.map(({ column, treatment }) => {
+      if (column === declared.personId)
+        return `count(*) FILTER (WHERE ${column} = ANY (ARRAY[${personIds.map(escapeLiteral)}]::text[]))`;
       const isKeptRecord = treatment === 'kept' && !declared.text.includes(column);
       const isRecord = treatment === 'erased' || isKeptRecord || declared.order !== undefined;
       return `count(*) FILTER (WHERE ${mentionSql(column, isRecord ? { ...person, aliases: [] } : person)})`;

@@ -69,3 +69,21 @@ export const issuedReports = async (db: Db, cpf: string, personId: string): Prom
   );
   return rows;
 };
+
+type CreditDecision = {
+  decisionId: string;
+  model: string;
+  applicationId: string;
+  decidedAt: Date;
+  score: number;
+};
+
+/** The credit decisions that were requested for a person as their `customer`. */
+export const creditDecisions = async (db: Pool, personIds: readonly string[]) => {
+  const { rows } = await db.query<CreditDecision>(
+    `SELECT decisao_id AS "decisionId", modelo AS model, proposta_id AS "applicationId", data_decisao AS "decidedAt",
+       pontuacao AS score FROM decisoes_credito WHERE pessoa_id = ANY ($1) ORDER BY decisao_id`,
+    [personIds],
+  );
+  return rows.map((row) => ({ ...row, decidedAt: row.decidedAt.toISOString() }));
+};

@@ -4,11 +4,14 @@ import type { Pool } from 'pg';
 import { searchMembers } from '../../consorcio/consorcio.ts';
 import { findInLake, openConfiguredLake, withLakeDeps } from '../../lake/lake.ts';
 import { mandatesOfPerson } from '../../mandates/mandates.ts';
+import { filesOfPerson } from '../../orders/orders.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { isLimitedToCustomers, type Principal } from '../../platform/http/auth.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { openJournal } from '../../platform/journal/journal.ts';
+import { idsOfPerson } from '../../platform/privacy/person-ids.ts';
 import { identify, searchDatabase, searchStore } from '../../platform/privacy/search.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { isCpf } from '../../shared/cpf-cnpj.ts';
@@ -17,7 +20,7 @@ import { plainDocument } from '../../shared/written/document.ts';
 import type { ReportMaker, ReportRequest } from '../contract.ts';
 import { purposeSchema } from '../requests/body.ts';
 import type { Caller } from '../requests/submit.ts';
-import { issuedReports, ordersOf } from './rows.ts';
+import { creditDecisions, issuedReports, ordersOf } from './rows.ts';
 
 export type SubjectDeps = {
   readonly db: Pool;
@@ -34,7 +37,7 @@ const notes = [
   'issuedReports lists the reports that name the person. Reports on a whole area may include the person without naming them; their files are deleted after the retention period, and the requester and purpose stay in the audit trail.',
   'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are; elsewhere the rows are only counted, because they may be about someone else.',
   'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
-  'Credit decisions and batch scores do not store the customer, so they are found only if they mention the CPF. Look them up by the ids of the applications.',
+  'Credit decisions and batch scores are found if they were made by `customer`, or mention the CPF. Look up the others by the ids of the applications.',
 ];
 
 /**
@@ -55,6 +58,27 @@ export const parseSubjectRequest = (body: unknown): { cpf: string; purpose: stri
     throw new Problem('validation-failed', 'The request is not valid; see violations.', { violations });
   return { cpf, purpose: purpose.data };
 };
+
+/** The places in which an erasure finds the person, and their credit decisions. */
+const placesOf = ({ config, db: pool }: SubjectDeps, cpf: string) =>
+  withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => {
+    const personIds = await idsOfPerson(openJournal(config, pool, lake.store), cpf);
+    const { released, shared } = await filesOfPerson(pool, personIds);
+    const files = {
+      folder: 'mandates/documents/',
+      objects: released + shared,
+      retention: 'A day after nothing else has the file, unless an area is under a legal hold',
+    };
+    return {
+      creditDecisions: await creditDecisions(pool, personIds),
+      database: [
+        ...(await searchDatabase(pool, await identify(pool, cpf), personIds)),
+        ...(await searchMembers(pool, config.CONSORCIO_URL, cpf)),
+      ],
+      store: [...(await searchStore(lake.store, cpf)), ...(files.objects > 0 ? [files] : [])],
+      lake: await withLakeDeps({ config, pool, lake }, (tools) => findInLake(tools, cpf, personIds)),
+    };
+  });
 
 /**
  * Collects all data held on one person: orders, mandates, the archive, the lake, and reports issued about
@@ -79,15 +103,7 @@ export const subjectReport = async (
     requestId,
     detail: { purpose: maskText(purpose), origin },
   });
-  const { config, db: pool } = deps;
-  const places = await withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => ({
-    database: [
-      ...(await searchDatabase(pool, await identify(pool, cpf))),
-      ...(await searchMembers(pool, config.CONSORCIO_URL, cpf)),
-    ],
-    store: await searchStore(lake.store, cpf),
-    lake: await withLakeDeps({ config, pool, lake }, (tools) => findInLake(tools, cpf)),
-  }));
+  const places = await placesOf(deps, cpf);
   const currentOrders = await ordersOf(deps.db, cpf);
   const archived = (kind: string, parameter: string, unmasked: boolean) =>
     archivedRows(deps, {

@@ -1,4 +1,5 @@
-import { createHmac, createSecretKey } from 'node:crypto';
+import { createHmac, createSecretKey, hash } from 'node:crypto';
+import { type Journal, readingSecrets } from '../journal/journal.ts';
 
 export type PersonIds = ((document: string) => string) & {
   /** A person's ids under the other keys that the installation has had. */
@@ -28,3 +29,21 @@ export const personIdsFromKeys = (current: string, known: readonly string[]): Pe
     Buffer.from(current, 'hex'),
     known.flatMap((key) => (key === current ? [] : [Buffer.from(key, 'hex')])),
   );
+
+/** A person's ids under every key that the installation has had, the current one first. */
+export const idsOfPerson = async (journal: Journal, cpf: string): Promise<string[]> => {
+  const idOf = personIdsFromKeys(await journal.secret(), await readingSecrets(journal));
+  return [idOf(cpf), ...(idOf.others?.(cpf) ?? [])];
+};
+
+/**
+ * The same id in DuckDB, which has no HMAC function (RFC 2104). The key goes in the parameters `$1` and `$2`, because an
+ * error message may quote the SQL.
+ */
+export const personIdSql = (cpf: string, key: Uint8Array): { sql: string; parameters: string[] } => {
+  const block = Buffer.concat([key.length > 64 ? hash('sha256', key, 'buffer') : key], 64);
+  return {
+    sql: `'pes_' || left(sha256(unhex($2::VARCHAR) || unhex(sha256(unhex($1::VARCHAR) || encode(${cpf})))), 20)`,
+    parameters: [0x36, 0x5c].map((pad) => Buffer.from(block.map((byte) => byte ^ pad)).toString('hex')),
+  };
+};

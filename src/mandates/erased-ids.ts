@@ -1,0 +1,66 @@
+import { randomBytes } from 'node:crypto';
+import { cpfPattern } from '../shared/cpf-mentions.ts';
+import { wordsOf } from './erased-texts.ts';
+import type { Company } from './model/schema.ts';
+
+/** The replacement of each instrument id that names a person. */
+export type ErasedIds = ReadonlyMap<string, string>;
+
+const particles = new Set(['das', 'dos']);
+
+const partsOf = (text: string): string[] =>
+  wordsOf(text.replace(/(?<=\p{Ll})(?=\p{Lu})|\d+/gu, ' '))
+    .split(' ')
+    .filter((word) => word.length > 2 && !particles.has(word));
+
+const companiesIn = (json: string): Company[] => {
+  const found: Company[] = [];
+  JSON.parse(json, (_, value) => {
+    if (typeof value?.cnpj === 'string') found.push(value);
+    return value;
+  });
+  return found;
+};
+
+/**
+ * Finds a person in the instrument ids of records or changes. An id names them by the CPF, by any of their names if only
+ * they hold it, and otherwise by their first name or two names that no other representative has too.
+ */
+export const idsNaming = (jsons: readonly string[], cpf: string): ErasedIds => {
+  const companies = jsons.flatMap(companiesIn);
+  const entries = companies.flatMap(({ people = [] }) => people);
+  const namesOf = (isOwn: boolean): string[][] =>
+    [...new Set(entries.filter((entry) => (entry.cpf === cpf) === isOwn).map(({ name }) => name))].map(
+      partsOf,
+    );
+  const [own, others, pattern] = [namesOf(true), namesOf(false), new RegExp(cpfPattern(cpf))];
+  const isNamedBy = (id: string, name: readonly string[]): boolean => {
+    const [parts, [first = '', ...rest]] = [partsOf(id), name];
+    const isJoined = rest.some((word) => parts.join('').includes(first + word));
+    const found = name.filter((word) => (isJoined ? parts.join('') : parts).includes(word));
+    if (found.length === 0) return false;
+    const holders = entries.filter(({ instrument }) => instrument === id);
+    if (holders.length > 0 && holders.every((entry) => entry.cpf === cpf)) return true;
+    const isAnothers = others.some((other) => found.every((word) => other.includes(word)));
+    return !isAnothers && (found.length > 1 || found[0] === first);
+  };
+  const ids = new Set(companies.flatMap(({ instruments = [] }) => instruments.map(({ id }) => id)));
+  return new Map(
+    [...ids]
+      .filter((id) => pattern.test(id) || own.some((name) => isNamedBy(id, name)))
+      .map((id) => [id, `apagado-${randomBytes(5).toString('hex')}`]),
+  );
+};
+
+/** A record or a change as JSON, with these ids replaced in the instruments and in whatever cites them. */
+export const withoutIds = (json: string, ids: ErasedIds): string =>
+  JSON.stringify(
+    JSON.parse(json, (key, value) => {
+      if (key === 'instruments' && Array.isArray(value))
+        return value.map((each) => ({ ...each, id: ids.get(each.id) ?? each.id }));
+      return key === 'instrument' || key === 'delegatedFrom' ? (ids.get(value) ?? value) : value;
+    }),
+  );
+
+export const hasIds = (json: string, ids: ErasedIds): boolean =>
+  ids.size > 0 && withoutIds(json, ids) !== withoutIds(json, new Map());
