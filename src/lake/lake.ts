@@ -68,6 +68,7 @@ export { duckType, icebergType } from './iceberg/schema/duckdb-types.ts';
 export type { SchemaChange } from './iceberg/schema/evolution.ts';
 export { isReadableAs, isSameType } from './iceberg/schema/replace-columns.ts';
 export { restoredColumns } from './iceberg/schema/restore-columns.ts';
+export { replacesProperties } from './iceberg/schema/restore-properties.ts';
 export {
   assignIds,
   checkPrimitive,
@@ -131,7 +132,7 @@ export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
 export { configuredPolicies, type Policies, readPolicies } from './policies/policies.ts';
 export { reviewConfiguredPolicies } from './policies/review.ts';
-export { ownPolicy } from './policies/table-policy.ts';
+export { namedColumns, ownPolicy } from './policies/table-policy.ts';
 export { scan, scanPlan } from './scan.ts';
 export {
   buildModel,

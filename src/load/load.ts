@@ -1,8 +1,10 @@
 import {
+  type Change,
   commit,
   type DataFile,
   loadTable,
   parseTableName,
+  replacesProperties,
   requireTransactions,
   scan,
   streamDataFiles,
@@ -172,6 +174,22 @@ const writeFiles = async (work: Work, reading: Reading, table: Table): Promise<W
   return results;
 };
 
+/** A load's changes with its new recipe. Their snapshots record the old one, for `lastro table rollback`. */
+const withRecipe = (
+  { runId, target }: Work,
+  table: Table,
+  changes: readonly Change[],
+  { recipe }: Reading,
+): Change[] => {
+  const replaced = target.columns.length > 0 && replacesProperties(recipeProperties(target.stored));
+  return [
+    ...changes.map((change) =>
+      replaced ? { ...change, summary: { ...change.summary, ...replaced } } : change,
+    ),
+    { id: `${runId}-recipe`, table, append: [], properties: recipeProperties(recipe) },
+  ];
+};
+
 const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun): Promise<LoadSummary> => {
   const { deps, request, target, session } = work;
   const { runId, fence, at } = run;
@@ -191,7 +209,7 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
     throw new TableConflictError(`the columns of ${request.table} were changed during the load`);
   const [parts, data] = [results.map(({ part }) => part), results.flatMap((one) => one.data)];
   const {
-    changes,
+    changes: own,
     written,
     rows = summary.rows,
     updated = 0,
@@ -199,13 +217,7 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
   work.step(`committing ${request.table}`);
   const recipe = { before: JSON.stringify(target.stored), after: JSON.stringify(reading.recipe) };
   const isNewRecipe = basis.metadata.properties[recipeProperty] !== recipe.after;
-  if (isNewRecipe)
-    changes.push({
-      id: `${runId}-recipe`,
-      table: basis,
-      append: [],
-      properties: recipeProperties(reading.recipe),
-    });
+  const changes = isNewRecipe ? withRecipe(work, basis, own, reading) : own;
   const rejected = results.filter(({ file }) => file.quarantined > 0).map(({ part }) => part);
   if (rejected.length > 0)
     changes.push(await quarantineChange(deps, session, { table: request.table, runId, at }, rejected));

@@ -8,9 +8,7 @@ import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { hiveLocation, hiveStatements, setHiveManifests } from '../catalog/hive-manifests.ts';
-import { commit } from '../commit.ts';
 import { openFileCache } from '../file-cache.ts';
-import { restoredColumns } from '../iceberg/schema/restore-columns.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { maintenanceInput, maintenanceRun } from '../jobs.ts';
 import { openSession } from '../limits.ts';
@@ -20,6 +18,7 @@ import { maintainTables } from '../maintenance/maintain.ts';
 import { relocateTable } from '../maintenance/relocate.ts';
 import { owningPipeline } from '../ownership.ts';
 import { openCommandLake, withTable } from './dependencies.ts';
+import { rollBackTable } from './rollback.ts';
 
 const tableArgument = ['<name>', 'table name, as namespace.table'] as const;
 
@@ -150,9 +149,7 @@ wrote to the table ends, and within a minute of any commit if a worker is runnin
           throw new ExpectedError(`snapshot ${to} of ${name} not found; see \`lastro table ${name}\``);
         }
         const before = found.metadata['current-snapshot-id'] ?? null;
-        await commit({ lake, pool: await context.postgres() }, { fence: 'none' }, [
-          { table: name, rollbackTo: to, schema: restoredColumns(found, to, { dropped: true }) },
-        ]);
+        await rollBackTable(context, lake, { name, table: found, to });
         const text = `${name} is at snapshot ${to} (was ${before ?? 'empty'})`;
         await writeOutput(context, json, { from: before, to }, text);
       }),

@@ -158,3 +158,7 @@ export const auditedColumns = (policy: TablePolicy, schema: Schema, current: Sch
     .map(({ name }) => name)
     .filter((name) => policy.isRaw || masked.has(name) || policy.personal.has(name.toLowerCase()));
 };
+
+/** The columns that a policy finds by name, for masks, erasure and row filters. */
+export const namedColumns = ({ area, personal }: TablePolicy): Set<string | undefined> =>
+  new Set([area, ...personal.keys(), ...personal.values().map(({ retain }) => retain?.from)]);

@@ -1,9 +1,11 @@
 import {
   commit,
   type DataFile,
+  namedColumns,
   openSession,
   ownPolicy,
   readPolicies,
+  replacesProperties,
   type SchemaChange,
   scan,
   streamDataFiles,
@@ -29,8 +31,8 @@ import {
 import type { LoadDeps } from '../request.ts';
 import { planColumns, retypedRows, retypeSummary, type SchemaPlan } from '../writing/retype.ts';
 import { findColumn, zoneIn } from '../writing/schema.ts';
+import { typedText } from '../writing/typed-text.ts';
 import { withLoadedTable } from './owned-table.ts';
-import { typedText } from './typed-text.ts';
 
 export type AlterRequest = {
   readonly table: string;
@@ -59,12 +61,9 @@ const requireUnprotected = async (
   table: Table,
   columns: readonly string[],
 ): Promise<void> => {
-  const { personal, area } = ownPolicy(
-    deps.policies ?? (await readPolicies()),
-    name,
-    table.metadata.properties,
+  const used = namedColumns(
+    ownPolicy(deps.policies ?? (await readPolicies()), name, table.metadata.properties),
   );
-  const used = new Set([area, ...personal.keys(), ...personal.values().map(({ retain }) => retain?.from)]);
   const column = columns.find((one) => used.has(one));
   if (column)
     throw new ExpectedError(
@@ -181,9 +180,11 @@ export const alterTable = (deps: LoadDeps, request: AlterRequest): Promise<Alter
     // Always with a snapshot, so that `lastro table rollback` can return to the one before, and SQL models are rebuilt.
     const rows = files ? ({ replace: 'all', with: files } as const) : { replace: [], with: [] };
     const schema = [...plan.changes, ...changes];
-    await commit(deps, { fence }, [
-      { table, schema, properties, ...rows, summary: schema.length > 0 ? retypeSummary : undefined },
-    ]);
+    const summary = {
+      ...replacesProperties(recipeProperties(stored)),
+      ...(schema.length > 0 && retypeSummary),
+    };
+    await commit(deps, { fence }, [{ table, schema, properties, ...rows, summary }]);
     return {
       table: request.table,
       columns: columnsOf(table),

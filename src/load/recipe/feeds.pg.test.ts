@@ -142,3 +142,57 @@ describe('the next day', () => {
     await expect(alter('f.title', '--recipe', recipe)).rejects.toThrow('no column "valr"');
   });
 });
+
+describe('a mean without a total', () => {
+  const rows = 'nome;valor\nA;10,00\nB;20,00\n';
+
+  it('is a question if it is that of the rows above, and takes either answer', async () => {
+    const text = `${rows}Média;15,00\nMáximo;20,00\n`;
+    await expect(rowsOf(text)).rejects.toThrow(/line 4 .* the mean .*--skip-totals.*--keep-totals/);
+    expect(await rowsOf(text, '--skip-totals')).toBe(2);
+    expect(await rowsOf(text, '--keep-totals')).toBe(4);
+    expect(await rowsOf(`${rows}Média;16,00\n`)).toBe(3);
+  });
+});
+
+describe('a column of percentages', () => {
+  it('asks about a file without the sign', async () => {
+    await put('f.rates', 'id;taxa\n1;12,5%\n');
+    await put('f.rates', 'id;taxa\n2;0\n');
+    const text = 'id;taxa\n3;0,135\n';
+    await expect(put('f.rates', text)).rejects.toThrow(/no % sign.*--type 'taxa=decimal\(18,3\)'/);
+    await put('f.rates', text, '--type', 'taxa=decimal(18,3)');
+    expect(await t.rows('SELECT sum(taxa) FROM f.rates')).toEqual([['0.260']]);
+  });
+});
+
+describe('lastro table rollback', () => {
+  const back = (table: string, { snapshotId }: LoadSummary) =>
+    t.lastro(['table', 'rollback', table, '--to', snapshotId ?? '']);
+
+  it('restores the columns, their order and the recipe', async () => {
+    const first = await put('f.back', '1;10;20;25/03/2026\n', '--columns', 'id,a,b,dia');
+    await alter('f.back', '--drop-column', 'a', '--date-order', 'mdy');
+    await alter('f.back', '--rename', 'b=c', '--type', 'b=double');
+    await back('f.back', first);
+    await put('f.back', '2;11;21;03/04/2026\n');
+    expect(await t.rows('FROM f.back ORDER BY id')).toEqual([
+      [1, 10, 20, '2026-03-25'],
+      [2, 11, 21, '2026-04-03'],
+    ]);
+  });
+
+  it('forgets what a later load taught the recipe', async () => {
+    const first = await put('f.taught', 'id,dia\n1,2026-03-01\n');
+    await put('f.taught', 'id,dia\n2,03/04/2026\n', '--date-order', 'mdy');
+    await back('f.taught', first);
+    await expect(put('f.taught', 'id,dia\n3,05/04/2026\n')).rejects.toThrow('--date-order');
+  });
+
+  it('does not undo the rename of a personal column', async () => {
+    const first = await put('f.masked', 'id;cliente\n1;Ana\n');
+    await alter('f.masked', '--rename', 'cliente=nome');
+    await put('f.masked', 'id;cliente\n2;Bia\n', '--personal', 'nome');
+    await expect(back('f.masked', first)).rejects.toThrow('name the column nome');
+  });
+});

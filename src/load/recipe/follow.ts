@@ -72,6 +72,7 @@ export const knownColumns = (recipe: Recipe, keepsTypes: boolean): ((name: strin
     return {
       type: type && readableType(type),
       widens: column?.widens,
+      percent: column?.percent,
       decimal: mark && (mark === 'comma' ? ',' : '.'),
       dateOrder: column?.dateOrder ?? usualOrder,
       isInherited: !column?.decimal && !column?.dateOrder,

@@ -72,7 +72,7 @@ export const learnFrom = (
   const forAll = statedConventions(stated, '*');
   const findings = input.columns.map(({ name: own, title, origin }, at) => {
     const name = nameIn(recipe, own);
-    const column = text?.columns[at];
+    const column = 'text' in input ? input.text.columns[at] : input.typed.columns[at]?.read;
     const proved = column?.proved ? { decimal: markName(column.decimal), dateOrder: column.dateOrder } : {};
     const named = statedConventions(stated, title, name);
     const known = completed(columnIn(recipe, name) ?? {}, recipe);
@@ -84,15 +84,15 @@ export const learnFrom = (
     const isOdd = differences(known, completed(completed(named, forAll), proved)).some(
       (key) => key !== 'timeZone',
     );
-    return { name, written, found: completed(named, proved), isOdd };
+    return { name, written, found: completed(named, proved), isOdd, percent: column?.percent };
   });
   const isFirst = !hasConventions(recipe);
   const isResaved = separator !== undefined && separator !== (recipe.separator ?? separator);
   const isUsual = isFirst || (!isResaved && !findings.some(({ isOdd }) => isOdd));
   const usable = (found: Conventions): Conventions => (isUsual ? found : { timeZone: found.timeZone });
-  const columns = findings.map(({ name, written, found }) => [
+  const columns = findings.map(({ name, written, found, percent }) => [
     name,
-    completed(withTitle(recipe, name, written), usable(found)),
+    { ...completed(withTitle(recipe, name, written), usable(found)), ...(percent && { percent }) },
   ]);
   const next: Recipe = {
     ...completed(recipe, usable(forAll)),

@@ -36,6 +36,8 @@ const columnSchema = z.strictObject({
   /** What files call the column, if not by its name. */
   titles: z.array(z.coerce.string()).optional(),
   ...conventions,
+  /** Files write the values with a percent sign. */
+  percent: z.boolean().optional(),
   /** The origin of a column that is not in the file. */
   from: z.enum(['file', 'line', 'run', 'name', 'constant']).optional(),
   /** The value of a constant column. If absent, each load must state one. */
@@ -106,7 +108,8 @@ export const recipeOf = async (lake: Lake, table: Table): Promise<Recipe> => {
       continue;
     }
     files ??= await tableFiles(lake, table);
-    const isEmpty = type === 'string' && files.every((file) => hasNoValue(file, ids.get(name) ?? 0));
+    const mayBeEmpty = type === 'string' || (column !== undefined && column.type === undefined);
+    const isEmpty = mayBeEmpty && files.every((file) => hasNoValue(file, ids.get(name) ?? 0));
     columns[name] = {
       ...column,
       ...(isEmpty ? { type: undefined, widens: undefined } : { type, widens: true }),

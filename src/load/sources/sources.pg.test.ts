@@ -107,8 +107,10 @@ describe('file formats and locations', () => {
     ]);
   });
 
-  it('quarantines a Parquet value that the column would round', async () => {
-    await t.lastro(['load', '-', '--table', 'f.exact'], { stdin: 'valor\n1.50\n' });
+  it('quarantines a Parquet value that a stated type would round', async () => {
+    await t.lastro(['load', '-', '--table', 'f.exact', '--type', 'valor=decimal(18,2)'], {
+      stdin: 'valor\n1.50\n',
+    });
     const file = join(t.folder, 'exact.parquet');
     await t.lastro(['sql', '--output', file, 'SELECT unnest([2.25, 2.255]::DOUBLE[]) AS valor']);
     expect(await t.load(file, 'f.exact')).toMatchObject({ rows: 1, files: [{ rejects: [{ line: 2 }] }] });

@@ -2,6 +2,7 @@ import { duckType, icebergType, type PrimitiveType } from '../../lake/lake.ts';
 import { allRows, type DuckSession, literalPath, quoteName } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/files/file-error.ts';
 import type { DataFile } from '../../platform/files/staging/local-files.ts';
+import type { Column } from '../../platform/files/tables/columns.ts';
 import { tableLimits } from '../../platform/files/tables/rows.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { PostgresFile } from './postgres.ts';
@@ -12,11 +13,15 @@ export type TypedFile = {
     readonly title: string;
     readonly type: PrimitiveType;
     readonly note?: string;
+    /** How the column was read, if its values were converted like CSV cells. */
+    readonly read?: Column;
   }[];
   /** SQL relation with `line` (the row's number) and the columns `c0`, `c1`… */
   readonly relation: string;
   /** For each column, whether the relation holds its values as text. */
   readonly asText: readonly boolean[];
+  /** Relations with the rows that such a conversion took out of `relation`. */
+  readonly rejects?: readonly string[];
 };
 
 /** The closest Iceberg type for each DuckDB type that Iceberg lacks. */

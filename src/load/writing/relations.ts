@@ -91,8 +91,8 @@ const readColumns = async (
   options: StageRowsOptions,
 ): Promise<Read> => {
   if ('typed' in input) {
-    const { relation, columns, asText } = input.typed;
-    return { relation, types: columns.map(({ type }, at) => (asText[at] ? 'string' : type)), rejects: [] };
+    const { relation, columns, asText, rejects = [] } = input.typed;
+    return { relation, types: columns.map(({ type }, at) => (asText[at] ? 'string' : type)), rejects };
   }
   const { file, text } = input;
   const columns = text.columns.map((column, at) => ({

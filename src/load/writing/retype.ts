@@ -5,8 +5,10 @@ import { currentSchema, type SchemaChange, type Table, withSchemaChanges } from 
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { missingWords } from '../../platform/columns/read.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { documentOfTitle } from '../../platform/files/tables/profile.ts';
 import { columnsOf, type NamedColumn } from '../recipe/recipe.ts';
 import { type Conversion, convertedValue, losesValue, needsZone } from './conversions.ts';
+import { typedText } from './typed-text.ts';
 
 /** In the summary of a snapshot that has the same rows as its parent, in other types. */
 export const retypeSummary = { 'lastro.retype': 'true' } as const;
@@ -51,11 +53,12 @@ export const planColumns = (
 };
 
 /**
- * The rows of `relation` in the new types. Words for "no value" become null.
+ * The rows of `relation` in the new types. Words for "no value" become null, and a CPF or CNPJ that was a number
+ * gets its leading zeros back.
  * @throws ExpectedError if a value would change
  */
 export const retypedRows = async (
-  { connection }: DuckSession,
+  session: DuckSession,
   table: string,
   relation: string,
   retyped: readonly Retyped[],
@@ -68,7 +71,7 @@ export const retypedRows = async (
   const counts = retyped.map(
     (column, at) => `count(*) FILTER (${losesValue(sourceOf(column), column)}) AS n${at}`,
   );
-  const [lost] = await allRows(connection, `SELECT ${counts.join(', ')} FROM ${relation}`);
+  const [lost] = await allRows(session.connection, `SELECT ${counts.join(', ')} FROM ${relation}`);
   for (const [at, { name, from, to }] of retyped.entries())
     if (Number(lost?.[`n${at}`]) > 0)
       throw new ExpectedError(
@@ -78,5 +81,9 @@ export const retypedRows = async (
   const values = retyped.map(
     (column) => `${convertedValue(sourceOf(column), column)} AS ${quoteName(column.name)}`,
   );
-  return `(SELECT * REPLACE (${values.join(', ')}) FROM ${relation})`;
+  let rows = `(SELECT * REPLACE (${values.join(', ')}) FROM ${relation})`;
+  for (const { name, from, to } of retyped)
+    if (to === 'string' && (from === 'int' || from === 'long') && documentOfTitle(name))
+      rows = await typedText(session, rows, { name, type: to }, {});
+  return rows;
 };

@@ -44,7 +44,7 @@ export const totalText = (check: TotalCheck): string => {
   if (rowBelow) return `line ${rowBelow} may be data or a summary: it is below the total on line ${line}`;
   if (agrees)
     return isData
-      ? `line ${line} may be data or a total: its ${stated} for "${column}" is the sum of the other rows`
+      ? `line ${line} may be data or a total: its ${stated} for "${column}" is the ${check.isMean ? 'mean' : 'sum'} of the other rows`
       : `the total of "${column}" on line ${line} agrees with the rows: ${stated}`;
   const sums = `states ${stated} for "${column}", but the rows add up to ${sum}`;
   if (isData && isUnexplained) return `line ${line} may be data or a total: it ${sums}`;

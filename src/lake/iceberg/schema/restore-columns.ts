@@ -4,7 +4,8 @@ import type { SchemaChange } from './evolution.ts';
 
 /**
  * The change that must go with a return to an earlier snapshot, whose files have values only for its own field ids. A
- * column that was replaced since gets its old field back, and with `dropped` so does one that is gone. Added columns stay.
+ * column that was replaced since gets its old field back, and added columns stay. With `dropped`, a table that has since
+ * lost or renamed a column gets exactly the snapshot's columns, because names no longer tell which field replaced which.
  */
 export const restoredColumns = (
   { metadata }: Table,
@@ -14,8 +15,11 @@ export const restoredColumns = (
   const schemaId = snapshotById(metadata, snapshotId)['schema-id'];
   const current = currentSchema(metadata);
   const earlier = metadata.schemas.find((schema) => schema['schema-id'] === schemaId)?.fields ?? [];
+  const keepsName = ({ id, name }: (typeof earlier)[number]): boolean =>
+    (current.fields.find((field) => field.id === id) ?? current.fields.find((field) => field.name === name))
+      ?.name === name;
+  if (dropped && !earlier.every(keepsName)) return [{ restore: { ...current, fields: earlier } }];
   const lost = earlier.filter(({ id }) => !current.fields.some((field) => field.id === id));
-  const kept = current.fields.map((field) => lost.find(({ name }) => name === field.name) ?? field);
-  const fields = dropped ? [...kept, ...lost.filter((field) => !kept.includes(field))] : kept;
+  const fields = current.fields.map((field) => lost.find(({ name }) => name === field.name) ?? field);
   return fields.some((field) => lost.includes(field)) ? [{ restore: { ...current, fields } }] : [];
 };

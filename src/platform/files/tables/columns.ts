@@ -21,6 +21,8 @@ export type KnownColumn = Conventions & {
    * rejected.
    */
   readonly widens?: boolean;
+  /** Earlier files wrote the values with a percent sign. */
+  readonly percent?: boolean;
   readonly timeZone?: string;
 };
 
@@ -65,6 +67,8 @@ export type Column = {
   readonly dateOrder?: DateOrder;
   /** The column's own values allow no other decimal mark or date order. */
   readonly proved?: true;
+  /** The values are written with a percent sign. */
+  readonly percent?: true;
   /** Time zone for `timestamptz` values that have no offset, if there are any. */
   readonly timeZone?: string;
   /** The wider type that some values need, if the column had to keep its own. */
@@ -265,11 +269,20 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
   };
 };
 
+/** Without its sign, `12,5` may be 12.5% or 1250%. A stated type takes the numbers as written. @throws FileError */
+const requirePercentSign = ({ name, title, alias, given, known, widens, profile }: Subject): void => {
+  const { bare } = profile.first;
+  if (!known.percent || !widens || !bare || profile.flags.percent) return;
+  const problem = `${quoted(bare.text)} in column ${quoted(title)} has no % sign, unlike earlier files, whose 12% was stored as 0.12; add the sign, or pass --type '${alias ?? snakeCase(title)}=${given}' to store the numbers as they are`;
+  throw new FileError('ambiguous', { name, line: bare.line }, problem);
+};
+
 const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions): Column => {
   const { title, alias, given, known, profile } = subject;
   const { flags, first, digits } = profile;
   if (given && keptOrWidenedType(subject, given, options).type === 'string')
     return textColumn(title, profile, false);
+  requirePercentSign(subject);
   const stated = optionFor(options.decimal, title, alias);
   // The decimal comma of a table's CSV files says little about the strings in a JSON file.
   const isResaved =
@@ -288,6 +301,7 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
     ...typed,
     decimal,
     proved,
+    percent: flags.percent,
     scientific: flags.tiny,
     missing: first.missing?.text,
     note: nullNote(first.missing) ?? note,

@@ -33,9 +33,10 @@ export type Profile = {
   readonly counts: Record<ValueKind, number>;
   /**
    * The first example of each kind of value. `local` is a date or time without an offset; `respelled` is a
-   * number seen before in another spelling, such as `1.10` after `1.1`.
+   * number seen before in another spelling, such as `1.10` after `1.1`; `bare` is a written number, other
+   * than zero, without a unit.
    */
-  readonly first: Partial<Record<ValueKind | 'missing' | 'error' | 'local' | 'respelled', Example>>;
+  readonly first: Partial<Record<ValueKind | 'missing' | 'error' | 'local' | 'respelled' | 'bare', Example>>;
   /** Spelling of each decimal number in the first lines, keyed by its value. */
   readonly spellings: Map<number, string>;
   readonly marks: Evidence<DecimalMark>;
@@ -132,6 +133,7 @@ const addNotation = (profile: Profile, text: string, line: number): boolean => {
   if (/[CD]$/.test(text)) flags.debitCredit = true;
   addSpelling(profile, text, line);
   if (number.unit) flags[number.unit === '%' ? 'percent' : 'currency'] = true;
+  else if (!profile.first.bare && /[1-9]/.test(text)) profile.first.bare = { line, text };
   if ((number.exponent ?? 0) < 0) flags.tiny = true;
   if (!isShortenedNumber(text)) {
     if (number.exponent !== undefined) flags.exponent = true;

@@ -2,7 +2,7 @@ import { extentOf } from './header.ts';
 import type { Layout, LayoutOptions, Skipped, SkipReason } from './layout.ts';
 import { cellText, isEmpty, isPlainLines, type PlainLines, type Row, type RowProblem } from './rows.ts';
 import { type LineSums, readingsOf } from './sums.ts';
-import { isSummary, labelOf, openTotals, type TotalCheck } from './totals.ts';
+import { isSummary, labelOf, mayBeMean, openTotals, type TotalCheck } from './totals.ts';
 
 const footerLabel =
   /^((fonte|source|notas?|notes?|obs)\s*[.:]|(gerad|emitid|impress|exportad)o (em|por)|(generated|exported) (on|at|by)|\(?\d+ (rows?|linhas?|registros?)|```|\p{Cc}$)/iu;
@@ -78,8 +78,8 @@ const addSkipped = (skipped: Skipped[], reason: SkipReason, { line }: Row): void
 export const columnsToSum = (layout: Layout, items: readonly (Row | PlainLines)[]): number[] => {
   const candidates = items.flatMap((item) => {
     if (isPlainLines(item) || item.line < layout.firstLine) return [];
-    const { cells } = fitted(layout, item);
-    return labelOf(cells, layout) ? [cells] : [];
+    const row = fitted(layout, item);
+    return labelOf(row.cells, layout) || mayBeMean(row) ? [row.cells] : [];
   });
   return [...layout.header.keys()].filter((column) => candidates.some((cells) => readingsOf(cells[column])));
 };
@@ -119,10 +119,15 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
       addSkipped(skipped, 'total', row);
       totals?.confirm(checks);
     } else if (closes && held.length < maxFooterRows)
-      held.push({ row, reason: kind === 'closing' ? 'total' : 'footer', checks });
+      held.push({
+        row,
+        reason: kind === 'closing' ? 'total' : 'footer',
+        checks: kind === 'closing' ? checks : [],
+      });
     else {
+      const open = lastDoubt && isSummary(row) ? lastDoubt : undefined;
       keep(row, kept);
-      if (kind) lastDoubt = checks;
+      lastDoubt = kind ? checks : open;
       return;
     }
     followsTotal ||= kind !== undefined;

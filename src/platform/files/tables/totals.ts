@@ -23,6 +23,8 @@ export type TotalCheck = {
   readonly isUnexplained?: true;
   /** The line of a row that was read as data, although this total seems to end the table. */
   readonly rowBelow?: number;
+  /** `sum` is the mean of the rows. */
+  readonly isMean?: true;
 };
 
 const totalLabel =
@@ -33,6 +35,7 @@ const possibleLabel = new RegExp(String.raw`^(?:[^\t,;|"\r\n]* )?${totalWord}`, 
 const summaryWord =
   '(?:m[eé]di(?:a|ana|an)|m[ií]n(?:imo|imum)?|m[aá]x(?:imo|imum)?|average|avg|mean|count|contagem|quantidade|qtde?|desvio|saldo (?:final|atual)|(?:ticket|valor|prazo) m[eé]dio)(?![a-zà-ú])';
 const summaryLabel = new RegExp(`^${summaryWord}`, 'i');
+const meanLabel = /^(m[eé]dia|average|avg|mean|(ticket|valor|prazo) m[eé]dio)(?![a-zà-ú])/i;
 const countOfRows = /^\d+ \p{L}+$/u;
 
 /** The start of every CSV line that may be a total, as a regular expression. The fast path leaves such lines to this file. */
@@ -79,6 +82,10 @@ export const isSummary = ({ cells, problem }: Row): boolean => {
     rest.every((cell) => readingsOf(cell) || isMissing(cellText(cell)))
   );
 };
+
+/** Whether a row has only numbers beside a word for the mean. */
+export const mayBeMean = (row: Row): boolean =>
+  meanLabel.test(cellText(row.cells.find((cell) => !isEmpty(cell)))) && isSummary(row);
 
 const placesOf = (number: string): number =>
   Math.min(12, Math.max(2, /\.(\d+)$/.exec(number)?.[1]?.length ?? 0));
@@ -183,6 +190,18 @@ const openVerdict = (checks: readonly TotalCheck[], isLikely: boolean): Verdict 
   checks: isLikely ? checks.map(asQuestion) : checks,
 });
 
+/** The verdict on a row such as `Média` in a table without a total. Even with the right mean, it may be a category. */
+const meanVerdict = (layout: Layout, sums: Sums, row: Row, skipTotals: boolean): Verdict | undefined => {
+  const { rows, values } = sums.now();
+  if (rows < 2) return undefined;
+  const means = { rows, values: values.map((sum) => sum / rows) };
+  const checks = compare(layout, sums.markOf, row, [{ rows: 0, values: values.map(() => 0) }], means)
+    .filter(isProof)
+    .map((check): TotalCheck => ({ ...check, isMean: true }));
+  if (checks.length === 0) return undefined;
+  return skipTotals ? { kind: 'closing', checks: [] } : openVerdict(checks, true);
+};
+
 /**
  * Judges the rows of one table, in order. Every data row must be added to `sums`. With `skipTotals`, a row that would
  * be a question is a total.
@@ -203,7 +222,8 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
 
   const judge = (row: Row): Verdict | undefined => {
     const label = labelOf(row.cells, layout);
-    if (!label && !row.sumsAbove) return undefined;
+    if (!label && !row.sumsAbove)
+      return mayBeMean(row) ? meanVerdict(layout, sums, row, skipTotals) : undefined;
     const now = sums.now();
     if (now.rows === 0 && label === 'total' && !row.problem) opening ??= row;
     if (skipTotals && row === opening) return { kind: 'total', checks: [] };

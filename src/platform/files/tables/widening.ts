@@ -3,7 +3,9 @@ import { type ColumnType, decimalDigits, isTemporal } from '../../columns/rule.t
 import type { Profile } from './profile.ts';
 
 /** More decimals than these are the noise of a float, not part of an amount. */
-const maxScale = 10;
+export const maxScale = 10;
+/** The significant digits that a 32-bit float always keeps. */
+const floatDigits = 6;
 
 const widerNumber = (type: ColumnType, { digits, flags }: Profile, mark: DecimalMark): ColumnType => {
   const { whole, usedScale = 0 } = digits[mark];
@@ -13,6 +15,7 @@ const widerNumber = (type: ColumnType, { digits, flags }: Profile, mark: Decimal
     const fits = scale === exact.scale && whole <= exact.precision - exact.scale;
     return fits || whole + scale > 38 ? type : `decimal(38,${scale})`;
   }
+  if (type === 'float' && whole + usedScale > floatDigits) return 'double';
   if (type !== 'int' && type !== 'long') return type;
   if (flags.code) return 'string';
   if (usedScale > maxScale || flags.tiny || (flags.exponent && whole > 18)) return 'double';

@@ -1,0 +1,54 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { csv } from '../../platform/files/formats/csv.ts';
+import { type InspectOptions, inspect } from '../../platform/files/staging/inspect.ts';
+import { stageRows } from '../../platform/files/staging/staged-rows.ts';
+import type { Column, ColumnType } from '../../platform/files/tables/columns.ts';
+
+export type WrittenColumn = {
+  readonly title: string;
+  readonly name: string;
+  /** SQL for the column's text in the relation. */
+  readonly text: string;
+  /** If absent, the known type or a wider one. */
+  readonly type?: ColumnType;
+};
+
+/**
+ * Reads the distinct texts of a relation's column as the cells of a CSV file, so that `1.250,50` and `05/03/2026` mean
+ * what they would in one. `separator` is that of this file: a comma suggests a decimal point, and a tab nothing.
+ * @returns how the column was read, and a relation with the `text` and `value` of those that fit
+ * @throws FileError if the values are ambiguous, or with `strict` if one does not fit
+ */
+export const writtenValues = async (
+  { connection, folder }: DuckSession,
+  relation: string,
+  { title, name, text, type }: WrittenColumn,
+  { decimal, dateOrder, timeZone, centuryStart, known, scientific, signal }: InspectOptions,
+  { separator, strict }: { readonly separator: ',' | '\t'; readonly strict?: boolean },
+): Promise<{ column: Column; values: string }> => {
+  const id = randomUUID();
+  const texts = quoteName(`texts_${id}`);
+  const file = { name: `column ${name}`, path: join(folder, `${id}.csv`), format: csv };
+  await connection.run(
+    `CREATE TABLE ${texts} AS SELECT row_number() OVER () AS id, text FROM (SELECT DISTINCT ${text} AS text FROM ${relation}) WHERE text IS NOT NULL;
+     COPY (SELECT id AS "#", text AS ${quoteName(title)} FROM ${texts}) TO ${quoteText(file.path)} (FORMAT csv, DELIMITER '${separator}', HEADER, FORCE_QUOTE *)`,
+  );
+  const options = {
+    ...{ decimal, dateOrder, timeZone, centuryStart, known, scientific, signal },
+    ...({ encoding: 'utf-8', separator, quote: '"', headerLine: 1, keepTotals: true } as const),
+    aliases: () => ['#', name],
+    types: { '#': 'long', ...(type && { [name]: type }) },
+    stage: { folder },
+  } as const;
+  const inspected = await inspect(file, options);
+  const staged = await stageRows(file, inspected.columns, { ...options, inspected, strict });
+  const [, column] = inspected.columns;
+  if (!column) throw new Error(`expected the column ${name}`);
+  return { column, values: `(SELECT text, c1 AS value FROM ${texts} JOIN ${staged.relation} s ON id = c0)` };
+};
+
+/** The message of an error of `writtenValues`, without the name and lines of its temporary file. */
+export const problemOf = ({ message }: Error): string =>
+  message.replace(/^.*?: /, '').replace(/ on line \d+/, '');

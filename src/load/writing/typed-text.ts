@@ -1,0 +1,34 @@
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
+import { FileError } from '../../platform/files/file-error.ts';
+import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
+import type { ColumnType } from '../../platform/files/tables/columns.ts';
+import { problemOf, writtenValues } from '../sources/written-values.ts';
+
+/**
+ * The rows of `relation` with a column of text in another type, converted as in a load.
+ * @throws ExpectedError for a value that is ambiguous or does not fit
+ */
+export const typedText = async (
+  session: DuckSession,
+  relation: string,
+  { name, type }: { name: string; type: ColumnType },
+  { known, ...options }: InspectOptions,
+): Promise<string> => {
+  const text = quoteName(name);
+  try {
+    const { values } = await writtenValues(
+      session,
+      relation,
+      { title: name, name, text, type },
+      { ...options, known: known && { column: known.column } },
+      { separator: '\t', strict: true },
+    );
+    return `(SELECT t.* REPLACE (v.value AS ${text}) FROM ${relation} t LEFT JOIN ${values} v ON t.${text} = v.text)`;
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    throw new ExpectedError(`${name} cannot become ${type}, so nothing was changed: ${problemOf(error)}`, 1, {
+      cause: error,
+    });
+  }
+};
