@@ -84,7 +84,7 @@ export const applyEntries = async <Preview>(
       message: raw.explain?.({ path, message }) ?? message,
     });
     const documents = await resolveDocuments(raw, options.folder, (issue) => refuse(located(issue)));
-    const { entry, issues } = checkEntry(raw.kind, raw.value);
+    const { entry, issues } = checkEntry(raw.kind, raw.value, clock());
     for (const issue of issues) refuse(located(issue));
     for (const use of options.checksKeys ? keysUsed(entry?.content ?? Object(raw.value)) : [])
       if (undefinedKeys.length < maxErrors && unknownKey(known, use))

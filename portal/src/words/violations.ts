@@ -113,6 +113,7 @@ const patterns: Patterns = [
   ],
   [/^expected the signed paper|^expected a PDF, PNG/, () => 'Anexe um PDF ou uma imagem de até 20 MB.'],
   [/^expected a key: /, () => 'Use até 64 letras sem acento, números, “_”, “.” ou “-”, sem espaços.'],
+  [/^expected today or an earlier day/, () => 'Informe hoje ou um dia anterior.'],
   [/^expected (?:another person|other people)/, () => 'Informe o CPF de outra pessoa.'],
   [
     /^expected "married" with/,

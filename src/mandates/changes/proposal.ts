@@ -26,7 +26,7 @@ export const invalid = (violations: FieldViolation[]): Problem =>
  * @throws Problem `validation-failed`, `forbidden`, or `conflict` if a record has changed since `basedOn`
  */
 export const checkProposal = async (
-  { db, checksKeys }: { db: Db; checksKeys: boolean },
+  { db, clock, checksKeys }: { db: Db; clock: () => Date; checksKeys: boolean },
   principal: Principal,
   { records, basedOn = {} }: Proposal,
 ): Promise<Proposed[]> => {
@@ -46,7 +46,7 @@ export const checkProposal = async (
   for (const { kind, value, index } of given) {
     const refuse = (path: Path, message: string): void =>
       void violations.push({ pointer: jsonPointer(['records', kind, index, ...path]), message });
-    const { entry, issues } = checkEntry(kind, value);
+    const { entry, issues } = checkEntry(kind, value, clock());
     for (const { path, message } of issues) refuse(path, message);
     if (!entry) continue;
     if (!mayChange(principal, recordName(entry)))

@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import { defaultMessages } from '../../platform/http/violations.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { valueAt } from '../../shared/json-pointer.ts';
 import { companyIssues } from './check-company.ts';
 import { centsOf } from './fields.ts';
@@ -17,15 +18,15 @@ import {
 
 export type Checked = { entry: Entry | null; issues: Issue[] };
 
-/** Parses one record and checks its internal consistency. `entry` is null if there is any issue. */
-export const checkEntry = (kind: Kind, value: unknown): Checked => {
+/** Parses one incoming record and checks its consistency. `entry` is null if there is any issue. */
+export const checkEntry = (kind: Kind, value: unknown, now: Date = new Date()): Checked => {
   const parsed = sections[kind].safeParse(value, { error: defaultMessages });
   if (!parsed.success) {
     const issues = parsed.error.issues.flatMap((issue) => issuesOf(issue, [], value));
     return { entry: null, issues };
   }
   const entry = { kind, content: parsed.data } as Entry;
-  const issues = ownIssues(entry);
+  const issues = ownIssues(entry, now);
   return { entry: issues.length === 0 ? entry : null, issues };
 };
 
@@ -42,16 +43,20 @@ const issuesOf = (issue: z.core.$ZodIssue, base: Path, record: unknown): Issue[]
   return [{ path, message: issue.message }];
 };
 
-const ownIssues = (entry: Entry): Issue[] => {
+const ownIssues = (entry: Entry, now: Date): Issue[] => {
   if (entry.kind === 'companies') return companyIssues(entry.content);
-  if (entry.kind === 'people') return personIssues(entry.content);
+  if (entry.kind === 'people') return personIssues(entry.content, now);
   return entry.kind === 'areas' ? areaIssues(entry.content) : [];
 };
 
 const issueIf = (isWrong: unknown, field: string, message: string): Issue[] =>
   isWrong ? [{ path: [field], message }] : [];
 
-const personIssues = ({ cpf, spouse, assistants, maritalStatus, separateProperty }: Person): Issue[] => [
+const personIssues = (
+  { cpf, born, spouse, assistants, maritalStatus, separateProperty }: Person,
+  now: Date,
+): Issue[] => [
+  ...issueIf(born && born > dayInBrazil(now), 'born', 'expected today or an earlier day'),
   ...issueIf(spouse === cpf, 'spouse', 'expected another person'),
   ...issueIf(assistants?.includes(cpf), 'assistants', 'expected other people'),
   ...issueIf(

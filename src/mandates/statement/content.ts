@@ -1,6 +1,7 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskCpf } from '../../shared/mask.ts';
+import { chainOf } from '../model/instruments.ts';
 import { type Company, documentOf, type Representative } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
 import type { Moment, Records } from '../view/reading.ts';
@@ -42,6 +43,8 @@ export type CitedVersion = {
 };
 
 type Input = {
+  /** The company that was asked for. `records` are its head office's if it is a branch without a record. */
+  cnpj: string;
   records: Records;
   moment: Moment;
   bank: string;
@@ -69,21 +72,45 @@ const citationOf = (
   return sentence([source, text && `“${text}”`], ': ') || 'Não informado';
 };
 
-/** One row for each entry that had begun, with its state in words. */
+/**
+ * The state of each entry in words, or null if it had not begun. Before the first stored version, nothing shows that an
+ * entry without a start held before its instrument was issued.
+ */
+const termsOf = (company: Company, { moment, records }: Input) => {
+  const states = statesOf(company, moment.at);
+  const day = dayInBrazil(moment.at);
+  const wordsOf = (state: EntryState, instrument: string | undefined): string | null => {
+    if (state.state === 'not_started') return null;
+    const isLater = (chainOf(company, instrument)[0]?.issued ?? '') > day;
+    return records.isBeforeRecord && state.state === 'in_force' && !state.from && isLater
+      ? 'Não comprovado: o instrumento é posterior a esta data'
+      : termWords(state);
+  };
+  const of = (list: 'people' | 'rules' | 'approvals') =>
+    states[list].map((state, index) => wordsOf(state, company[list]?.[index]?.instrument));
+  return {
+    people: of('people'),
+    rules: of('rules'),
+    approvals: of('approvals'),
+    instruments: states.instruments.map((state, index) => wordsOf(state, company.instruments?.[index]?.id)),
+  };
+};
+
+/** One row for each entry that had begun. */
 const rowsOf = <Entry>(
   entries: readonly Entry[] = [],
-  states: readonly EntryState[],
+  terms: readonly (string | null)[],
   cells: (entry: Entry, term: string) => string[],
 ): string[][] =>
   entries.flatMap((entry, index) => {
-    const state = states[index];
-    return state && state.state !== 'not_started' ? [cells(entry, termWords(state))] : [];
+    const term = terms[index];
+    return term ? [cells(entry, term)] : [];
   });
 
-const recordSections = (company: Company, at: Date, keyNames: Names): Section[] => {
-  const states = statesOf(company, at);
+const recordSections = (company: Company, input: Input): Section[] => {
+  const terms = termsOf(company, input);
   const people = Object.fromEntries((company.people ?? []).map((entry) => [documentOf(entry), entry.name]));
-  const names = { ...keyNames, ...company.facts, ...people };
+  const names = { ...input.names, ...company.facts, ...people };
   return [
     {
       title: 'Representantes',
@@ -94,7 +121,7 @@ const recordSections = (company: Company, at: Date, keyNames: Names): Section[] 
         ['Situação', 0.16],
         ['Fundamento', 0.22],
       ],
-      rows: rowsOf(company.people, states.people, (entry, term) => [
+      rows: rowsOf(company.people, terms.people, (entry, term) => [
         entry.name,
         entry.cpf ? maskCpf(entry.cpf) : cnpjWords(documentOf(entry)),
         sentence([sentence([entry.role]), limitWords(entry, names)], '. '),
@@ -110,7 +137,7 @@ const recordSections = (company: Company, at: Date, keyNames: Names): Section[] 
         ['Situação', 0.16],
         ['Fundamento', 0.32],
       ],
-      rows: rowsOf(company.rules, states.rules, (rule, term) => [
+      rows: rowsOf(company.rules, terms.rules, (rule, term) => [
         ruleScopeWords(rule, names),
         ruleEffectWords(rule, names),
         term,
@@ -125,7 +152,7 @@ const recordSections = (company: Company, at: Date, keyNames: Names): Section[] 
         ['Situação', 0.16],
         ['Fundamento', 0.32],
       ],
-      rows: rowsOf(company.approvals, states.approvals, (approval, term) => [
+      rows: rowsOf(company.approvals, terms.approvals, (approval, term) => [
         sentence([named([approval.fact], names)]),
         approvalScopeWords(approval, names),
         term,
@@ -140,7 +167,7 @@ const recordSections = (company: Company, at: Date, keyNames: Names): Section[] 
         ['Situação', 0.2],
         ['SHA-256 do arquivo', 0.36],
       ],
-      rows: rowsOf(company.instruments, states.instruments, (instrument, term) => [
+      rows: rowsOf(company.instruments, terms.instruments, (instrument, term) => [
         instrumentWords(instrument),
         instrument.registry ?? 'Não informado',
         term,
@@ -166,8 +193,10 @@ const versionSection = ({ versions, isClient }: Input): Section => ({
   ]),
 });
 
-const notesOf = ({ records, overview, versions }: Input): string[] =>
+const notesOf = ({ cnpj, records, overview, versions }: Input): string[] =>
   [
+    cnpj !== records.own.content.cnpj &&
+      `Esta filial não tem cadastro próprio nesta data. Vale o da matriz, CNPJ ${cnpjWords(records.own.content.cnpj)}.`,
     records.own.content.active === false && 'O cadastro está encerrado: ninguém assina por esta empresa.',
     !overview.isWhole &&
       'A tabela “Quem assina” está incompleta, porque as regras são extensas demais. Nada se declara sobre os atos que faltam.',
@@ -199,9 +228,9 @@ export const statementOf = (input: Input): Statement => {
         signersWords(row),
       ]),
     },
-    ...recordSections(company, moment.at, names),
+    ...recordSections(company, input),
     ...[...holdings.values()].flatMap((holding) =>
-      recordSections(holding, moment.at, names).map((one) => ({
+      recordSections(holding, input).map((one) => ({
         ...one,
         title: `${one.title} de ${holding.name}`,
       })),
@@ -213,7 +242,7 @@ export const statementOf = (input: Input): Statement => {
   return {
     title: 'Declaração de poderes',
     facts: [
-      ['Empresa', `${company.name}, CNPJ ${cnpjWords(company.cnpj)}`],
+      ['Empresa', `${company.name}, CNPJ ${cnpjWords(input.cnpj)}`],
       [
         'Situação em',
         moment.isToday ? instantWords(moment.at) : `${dayWords(dayInBrazil(moment.at))}, ao fim do dia`,

@@ -117,6 +117,24 @@ describe('a past day', () => {
     expect(await signers(company.cnpj, `?day=${past}&reading=known`)).toEqual(['Ana Prado']);
   });
 
+  it('refuses a future birth date, and still opens a record that has one', async () => {
+    const person = { cpf: cpfNumber(21), name: 'Eva Dias' };
+    const body = { records: { people: [{ ...person, born: inDays(2) }] }, reason: 'Cadastro.' };
+    expect((await desk.call('POST', '/v1/mandates/changes', { as: staff, body })).body).toMatchObject({
+      violations: [{ pointer: '/records/people/0/born', message: 'expected today or an earlier day' }],
+    });
+    await desk.apply({ people: [{ ...person, born: '1979-03-14' }] });
+    await desk.db.query(
+      "UPDATE versoes_mandato SET conteudo = replace(conteudo, '1979', '2979') WHERE chave = $1",
+      [person.cpf],
+    );
+    const stored = await desk.call('POST', '/v1/mandates/people/lookup', {
+      as: staff,
+      body: { cpf: person.cpf },
+    });
+    expect(stored.body).toMatchObject({ record: { born: '2979-03-14' } });
+  });
+
   it('does not name a dead person as a signer', async () => {
     const people = [director(1, 'Ana Prado'), director(9, 'Davi Reis')];
     await desk.apply({
@@ -144,6 +162,47 @@ describe('a statement of powers', () => {
       for (const part of ['Ana Prado, isoladamente', 'cláusula 7ª', 'JUCESP 123', 'Versão 1', 'staff-bank'])
         expect(text).toContain(part);
       expect(text).not.toContain(cpfNumber(1));
+    },
+  );
+
+  it.skipIf(!hasPoppler)(
+    "gives a branch without a record its head office's powers (needs pdftotext)",
+    async () => {
+      await desk.apply({
+        companies: [
+          { cnpj: '11222442000107', name: 'Matriz', people: [director(1, 'Ana Prado')], rules: alone },
+        ],
+      });
+      const { status, file } = await download('', staff, '11222442000280');
+      expect(status).toBe(200);
+      const text = (await pagesOf(file)).join(' ');
+      for (const part of [
+        'Matriz, CNPJ 11.222.442/0002-80',
+        'matriz, CNPJ 11.222.442/0001-07',
+        'Ana Prado, isoladamente',
+      ])
+        expect(text).toContain(part);
+      expect(await verify(file)).toContain('VERIFIED: statement of powers of 11222442000280');
+    },
+  );
+
+  it.skipIf(!hasPoppler)(
+    'does not call an instrument in force before it was issued (needs pdftotext)',
+    async () => {
+      const company = {
+        cnpj: cnpjNumber(20),
+        name: 'Recente',
+        instruments: [{ id: 'cs', kind: 'contrato_social', issued: inDays(-30) }],
+        people: [director(1, 'Ana Prado', { from: undefined, instrument: 'cs' })],
+        rules: [{ ...alone[0], instrument: 'cs' }],
+      };
+      await desk.apply({ companies: [company] });
+      const states = async (day: string) =>
+        (await pagesOf((await download(`day=${day}`, staff, company.cnpj)).file))
+          .join(' ')
+          .match(/Em vigor|Não comprovado/g);
+      expect(await states(inDays(-31))).toEqual(Array(3).fill('Não comprovado'));
+      expect(await states(inDays(-30))).toEqual(Array(3).fill('Em vigor'));
     },
   );
 

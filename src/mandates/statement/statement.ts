@@ -25,14 +25,19 @@ export type StatementDeps = {
 
 type Asked = { cnpj: string; day?: string | undefined; reading: Reading; format: 'pdf' | 'xlsx' };
 
-/** A statement must not rest on a record whose last change a restore undid. */
-const requireConfirmed = async (db: Pool, { own, holdings }: Records): Promise<void> => {
+/** A branch without a record uses that of its head office, as its orders do. */
+const readGoverningRecords = async (db: Pool, cnpj: string, moment: Moment): Promise<Records | null> =>
+  (await readRecordsAt(db, cnpj, moment)) ??
+  (headOfficeOf(cnpj) === cnpj ? null : readRecordsAt(db, headOfficeOf(cnpj), moment));
+
+/** A statement must not rest on a record whose last change a restore undid, or ignore one that a restore removed. */
+const requireConfirmed = async (db: Pool, cnpj: string, { own, holdings }: Records): Promise<void> => {
   const keys = [own, ...holdings.values()].flatMap(({ content }) => [
     content.cnpj,
     headOfficeOf(content.cnpj),
     ...(content.people ?? []).map(documentOf),
   ]);
-  if (await isAnyUnconfirmed(db, keys))
+  if (await isAnyUnconfirmed(db, [cnpj, ...keys]))
     throw new Problem(
       'conflict',
       'A restore undid a change to this mandate. Enter the change again or confirm the record; see `lastro mandates unconfirmed`.',
@@ -107,10 +112,11 @@ export const issueStatement = async (
       violations: [{ pointer: '/day', message: 'expected today or an earlier day' }],
     });
   const moment = momentOf(now, day, reading);
-  const records = await readRecordsAt(db, cnpj, moment);
+  const records = await readGoverningRecords(db, cnpj, moment);
   if (!records) throw noCompany();
-  await requireConfirmed(db, records);
+  await requireConfirmed(db, cnpj, records);
   const statement = statementOf({
+    cnpj,
     records,
     moment,
     bank,

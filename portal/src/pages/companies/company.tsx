@@ -100,6 +100,7 @@ export const CompanyPage = () => {
 
 const NotStored = ({ cnpj, dia, mayEdit }: { cnpj: string; dia: string | undefined; mayEdit: boolean }) => (
   <Notice tone="off" title={dia ? `Não havia cadastro em ${date(dia)}` : 'Esta empresa não está cadastrada'}>
+    {!/^.{8}0001/.test(cnpj) && <p>Uma filial sem cadastro próprio usa o da matriz (/0001), se houver.</p>}
     {dia && (
       <Link to="/empresas/$cnpj" params={{ cnpj }} search={{ dia }}>
         Ver esse dia como se sabe hoje

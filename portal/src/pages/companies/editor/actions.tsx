@@ -36,6 +36,13 @@ const nameOf = ({ view: { record }, target: { list, index } }: Props): string =>
   return `${name} (${role})`;
 };
 
+/** The dialogs show the target and what is added after the stored entries, without numbers. */
+const labelsOf = ({ view, target }: Props): Record<string, string> => ({
+  [`${target.list}/${target.index}`]: nameOf({ view, target }),
+  [`people/${view.record.people?.length ?? 0}`]: 'Quem assume',
+  [`instruments/${view.record.instruments?.length ?? 0}`]: 'Novo instrumento',
+});
+
 /** The buttons that propose to revoke an instrument or a grant, or to replace a representative. */
 export const EntryActions = (props: Props) => {
   const [action, setAction] = useState<string>();
@@ -196,7 +203,7 @@ const Proposal = ({
             <FormErrors problem={send.problem} violations={violations} />
             {children}
             <Ended view={view} target={target} record={record} />
-            <DraftImpact record={record} />
+            <DraftImpact record={record} labels={labelsOf({ view, target })} />
             <AreaField
               label="Motivo"
               pointer="/reason"

@@ -41,13 +41,25 @@ const entryNames: Readonly<Record<string, string>> = {
   approvals: 'Aprovação',
 };
 
-const missingWords = ({ pointer, message }: { pointer: string; message: string }): string => {
+type Labels = Readonly<Record<string, string>>;
+
+const missingWords = ({ pointer, message }: { pointer: string; message: string }, labels: Labels): string => {
   const [, list = '', index] = /^\/records\/companies\/0\/(\w+)\/(\d+)/.exec(pointer) ?? [];
-  return `${entryNames[list] ? `${entryNames[list]} ${Number(index) + 1}` : 'Empresa'}: ${violationWords(message)}`;
+  const numbered = entryNames[list] ? `${entryNames[list]} ${Number(index) + 1}` : 'Empresa';
+  return `${labels[`${list}/${index}`] ?? numbered}: ${violationWords(message)}`;
 };
 
 /** Who gains and loses the power to sign, or what the record still lacks. `children` follow a valid record. */
-export const DraftImpact = ({ record, children }: { record: MandateCompany; children?: ReactNode }) => {
+export const DraftImpact = ({
+  record,
+  labels = {},
+  children,
+}: {
+  record: MandateCompany;
+  /** Names for the entries that the form does not number, by a path such as `people/4`. */
+  labels?: Labels;
+  children?: ReactNode;
+}) => {
   const settled = useSettled(record);
   const { data, error, refetch } = useApiQuery('POST /v1/mandates/changes/preview', {
     body: { records: { companies: [settled] } },
@@ -67,9 +79,11 @@ export const DraftImpact = ({ record, children }: { record: MandateCompany; chil
         )}
         {error && (
           <ul className="dotted soft">
-            {[...new Set(error.violations.map(missingWords))].slice(0, 4).map((words) => (
-              <li key={words}>{words}</li>
-            ))}
+            {[...new Set(error.violations.map((one) => missingWords(one, labels)))]
+              .slice(0, 4)
+              .map((words) => (
+                <li key={words}>{words}</li>
+              ))}
           </ul>
         )}
       </div>
