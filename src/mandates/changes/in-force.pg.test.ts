@@ -83,6 +83,7 @@ describe('a change of an area', () => {
       await person('ana', 'CRD02'),
     );
     expect(change.records[0]).toMatchObject({ comparedWith: 'source', needsOutsideApprover: true });
+    expect(change).toMatchObject({ names: { handwritten: 'Assinatura de próprio punho' } });
     expect(change.records[0].parameters).toContainEqual({
       name: 'maxAmount',
       before: '50000000.00',

@@ -22,10 +22,12 @@ import type { CompanyView, Reading } from './schema.ts';
  */
 export type Viewer = { isClient: boolean; areas: readonly string[] | null };
 
-/** The names of powers and platforms, by key. */
+/** The names of powers, platforms and signature methods, by key. */
 export const readKeyNames = async (db: Db): Promise<Record<string, string>> => {
-  const { powers, platforms } = withBuiltIn(await readStoredCatalog(db));
-  return Object.fromEntries([...platforms, ...powers].map(({ key, name }) => [key, name]));
+  const { powers, platforms, signatureMethods } = withBuiltIn(await readStoredCatalog(db));
+  return Object.fromEntries(
+    [...signatureMethods, ...platforms, ...powers].map(({ key, name }) => [key, name]),
+  );
 };
 
 /** Turns the ids of a case into names. */

@@ -30,7 +30,7 @@ export type EntryList = (typeof entryLists)[number];
 
 /** The fields of the company itself. A stored company's CNPJ is in the page's heading instead. */
 export const ownFields: readonly Field[] = [
-  { name: 'name', label: 'Razão social', control: 'text', required: true },
+  { name: 'name', label: 'Razão social', control: 'text', required: true, isWide: true },
   {
     name: 'cnpj',
     label: 'CNPJ',
