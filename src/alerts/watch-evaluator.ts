@@ -71,7 +71,7 @@ const save = async (
     await jobs.enqueue(tx, alertMessageQueue, { messageId }, { afterSeconds: 30 });
 };
 
-/** Stores what an isolated leader found and sent during the outage. */
+/** Stores the alerts and messages that the leader collected while the database was unreachable. */
 export const saveBacklog = async (deps: EvaluatorDeps, state: Isolated): Promise<Leading> => {
   await transaction(deps.db, (tx) => save(deps, tx, state.backlog));
   return leading(state.fence, state.known);

@@ -52,7 +52,10 @@ export const personalOf = ({ personal = [], retain, ground }: PersonalFlags): Pe
   return columns.length > 0 ? Object.fromEntries(columns) : undefined;
 };
 
-/** @throws ExpectedError a declaration names another column, so that the one that was meant would be unprotected */
+/**
+ * @throws ExpectedError if a declaration names an unknown column, which would leave the intended column
+ * unprotected
+ */
 export const requirePersonalColumns = (
   personal: PersonalColumns | undefined,
   columns: readonly { name: string }[],
@@ -68,7 +71,10 @@ export const requirePersonalColumns = (
     );
 };
 
-/** Adds to the table's personal columns. Those of earlier loads stay, with whatever is not given again. */
+/**
+ * Adds personal-data declarations to the table. Earlier declarations are kept, except for the settings that
+ * are given again.
+ */
 export const addPersonal = async (
   lake: Lake,
   table: Table,
@@ -85,7 +91,10 @@ export const addPersonal = async (
 
 const sampleRows = 200;
 
-/** The columns in which most of the first values are valid CPFs. One number in a hundred is one by chance. */
+/**
+ * Returns the columns in which most sampled values are valid CPFs. One random number in a hundred is a valid
+ * CPF by chance.
+ */
 const cpfColumns = async (
   { connection }: DuckSession,
   relation: string,
@@ -125,7 +134,7 @@ export const noteUndeclared = async (
     );
 };
 
-/** The same for written rows, by the smallest of their files. */
+/** Runs `noteUndeclared` on the smallest of the data files that a load wrote. */
 export const noteUndeclaredIn = async (
   work: Work,
   files: readonly DataFile[],

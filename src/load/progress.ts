@@ -1,13 +1,16 @@
 import type { Progress } from '../platform/jobs/runs.ts';
 
 export type Steps = {
-  /** Names what is being done, and reports how far it is. `'statement'`: DuckDB's estimate tells, see `onPercent`. */
+  /**
+   * Reports the current step and its progress. With `'statement'`, progress comes from DuckDB's estimate
+   * through `onPercent`.
+   */
   readonly step: (name: string, progress?: Progress | 'statement') => void;
-  /** Takes DuckDB's estimate for its running statement. */
+  /** Receives DuckDB's progress estimate for the running statement. */
   readonly onPercent: (percent: number) => void;
 };
 
-/** Reports a load's steps. Within a step the figure is a whole number that only rises. */
+/** Reports a load's steps. Within a step, progress is a whole number that never decreases. */
 export const openSteps = (report: (name: string, progress: Progress) => void): Steps => {
   let current: { name: string; done: number; isStatement: boolean } | undefined;
   const advance = (progress: Progress): void => {

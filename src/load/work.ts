@@ -3,7 +3,7 @@ import type { Steps } from './progress.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import type { Target } from './writing/target.ts';
 
-/** What one load works with. */
+/** The dependencies and state of one load. */
 export type Work = {
   readonly deps: LoadDeps;
   readonly request: LoadRequest;
@@ -13,7 +13,7 @@ export type Work = {
   /** Null in a dry run. */
   readonly runId: string | null;
   readonly notices: string[];
-  /** By key column: how this load writes its CPFs or CNPJs. */
+  /** The format in which this load writes CPFs or CNPJs, by key column. */
   readonly spellings: Map<string, 'plain' | 'punctuated' | 'mixed'>;
   readonly step: Steps['step'];
 };

@@ -2,13 +2,16 @@ import type { Config } from './config.ts';
 
 /** How a process divides `DATABASE_POOL` among its pools. */
 export type ConnectionBudget = {
-  /** For requests, jobs and commands. */
+  /** Connections for requests, jobs and commands. */
   readonly main: number;
-  /** For the job system, whose heartbeats must not wait behind those. */
+  /** Connections for the job system, whose heartbeats must not wait for the main pool. */
   readonly jobs: number;
-  /** For the consórcio tables, which need other session settings. */
+  /** Connections for the consórcio tables, which need different session settings. */
   readonly consorcio: number;
-  /** All connections, including single ones. More than `DATABASE_POOL` only if that is too small to work with. */
+  /**
+   * All connections, including those outside pools. It exceeds `DATABASE_POOL` only if that is below the
+   * working minimum.
+   */
   readonly total: number;
 };
 
@@ -17,7 +20,7 @@ type Settings = Pick<Config, 'DATABASE_POOL' | 'CONSORCIO_URL' | 'REGION_LEASE'>
 const between = (least: number, most: number, value: number): number =>
   Math.min(most, Math.max(least, Math.floor(value)));
 
-/** The job system of a command only sends and lists. */
+/** A CLI command only enqueues and lists jobs, so one connection is enough. */
 export const commandJobConnections = 1;
 
 /**

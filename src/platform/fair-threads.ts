@@ -4,9 +4,12 @@ import { Piscina } from 'piscina';
 import { openSerialQueue, type SerialQueue } from './concurrency.ts';
 
 export type ThreadOptions = {
-  /** How long the task may take once it is the caller's turn; then its thread ends with an `AbortError`. */
+  /**
+   * Time limit, counted from when the caller's earlier tasks have finished. After it, the thread is stopped
+   * with an `AbortError`.
+   */
   readonly timeoutMs?: number;
-  /** Moved to the thread instead of copied. */
+  /** Buffers that are transferred to the thread instead of copied. */
   readonly transfer?: readonly TransferListItem[];
 };
 

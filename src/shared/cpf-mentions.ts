@@ -13,6 +13,6 @@ export const cpfPattern = (cpf: string): string => {
   return number === cpf ? written : `${written}|${value}`;
 };
 
-/** Every text that `cpfPattern` matches has one of these, which are much faster to look for. */
+/** Returns substrings for a fast pre-filter: every text that `cpfPattern` matches contains one of them. */
 export const cpfFragments = (cpf: string): string[] =>
   separators.map((separator) => `${cpf.slice(3, 6)}${separator}${cpf.slice(6, 9)}`);

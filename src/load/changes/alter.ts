@@ -54,7 +54,10 @@ export type Altered = {
   readonly rewrittenRows: number;
 };
 
-/** Masks, erasure and row filters find their columns by name. @throws ExpectedError */
+/**
+ * Rejects changes to columns that access rules name, because masks, erasure and row filters find their
+ * columns by name. @throws ExpectedError
+ */
 const requireUnprotected = async (
   deps: LoadDeps,
   name: string,
@@ -72,7 +75,9 @@ const requireUnprotected = async (
     );
 };
 
-/** The changes of names, which need no rewrite. */
+/**
+ * Validates the column renames and drops, and returns them as schema changes. They need no rewrite of data.
+ */
 const namingChanges = (table: Table, { rename = {}, drop = [] }: AlterRequest) => {
   const columns = columnsOf(table);
   const existing = (flag: string, name: string): string => {
@@ -101,7 +106,10 @@ const namingChanges = (table: Table, { rename = {}, drop = [] }: AlterRequest) =
   return { dropped, renamed, changes };
 };
 
-/** The recipe with the request's types and conventions. One for all columns replaces that of each. */
+/**
+ * Applies the request's types and conventions to the recipe. A convention given for all columns overrides the
+ * per-column ones.
+ */
 const restated = (recipe: Recipe, { reader }: AlterRequest): Recipe => {
   const forAll = statedConventions(reader, '*');
   const cleared = Object.fromEntries(
@@ -177,7 +185,8 @@ export const alterTable = (deps: LoadDeps, request: AlterRequest): Promise<Alter
     const table = withSchemaChanges(plan.table, changes);
     const properties = recipeProperties(orderedRecipe({ ...recipe, columns: Object.fromEntries(entries) }));
     request.signal?.throwIfAborted();
-    // Always with a snapshot, so that `lastro table rollback` can return to the one before, and SQL models are rebuilt.
+    // Always create a snapshot, so that `lastro table rollback` can return to the previous one, and SQL
+    // models are rebuilt.
     const rows = files ? ({ replace: 'all', with: files } as const) : { replace: [], with: [] };
     const schema = [...plan.changes, ...changes];
     const summary = {

@@ -17,7 +17,10 @@ export const requireLoadedTable = async ({ lake }: LoadDeps, name: string): Prom
   );
 };
 
-/** Works on a loaded table while no load can. @throws LeaseHeldError, and as `requireLoadedTable` */
+/**
+ * Runs `work` on a loaded table under its lease, which blocks concurrent loads.
+ * @throws LeaseHeldError, or the errors of `requireLoadedTable`
+ */
 export const withLoadedTable = <Result>(
   deps: LoadDeps,
   { table, action, signal }: { table: string; action: string; signal?: AbortSignal },

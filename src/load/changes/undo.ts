@@ -25,7 +25,7 @@ type Snapshot = Table['metadata']['snapshots'][number];
 const runOf = ({ summary }: Snapshot): string | undefined => summary['lastro.run'];
 const isRetype = ({ summary }: Snapshot): boolean => summary['lastro.retype'] !== undefined;
 
-/** The snapshots without compactions, and without the loads that were rolled back and their rollbacks. */
+/** Filters out the snapshots of compactions, of rolled-back loads and of their rollbacks. */
 const inEffect = (snapshots: readonly Snapshot[]): Snapshot[] => {
   const undoneBy = ({ summary }: Snapshot): string | undefined =>
     /^(.+)-rollback$/.exec(summary['lastro.commit-id'] ?? '')?.[1];
@@ -37,8 +37,9 @@ const inEffect = (snapshots: readonly Snapshot[]): Snapshot[] => {
 };
 
 /**
- * Removes the rows that a snapshot appended from the files that were rewritten since. Equal rows cannot be told apart, so
- * it does not matter which of them go. Undefined if one of the rows is no longer there as it was loaded.
+ * Removes a snapshot's appended rows from the files that were rewritten since. Identical rows are
+ * interchangeable, so any of them may be removed. Returns undefined if one of the rows has since been changed
+ * or deleted.
  */
 const withoutRows = async (
   deps: RewriteDeps,
@@ -72,8 +73,9 @@ const withoutRows = async (
 };
 
 /**
- * The changes that undo a load: none if it wrote no rows, or `lastro table rollback` already removed them. Undefined if
- * later changes stand in the way. @throws ExpectedError if its snapshot has expired
+ * Returns the changes that undo a load: an empty list if it wrote no rows or `lastro table rollback` already
+ * removed them, and undefined if later changes prevent the undo.
+ * @throws ExpectedError if the load's snapshot has expired
  */
 export const undoing = async (
   deps: RewriteDeps,
@@ -102,13 +104,14 @@ export const undoing = async (
   const schema = parent === undefined ? [] : restoredColumns(table, parent, { dropped: false });
   const isCompacted = later.some(({ summary }) => summary['operation'] === 'replace');
 
-  // If nothing else happened since, the earlier state will do, with its types.
+  // If no later change is in effect, restore the previous snapshot together with its column types.
   if (inEffect(later).length === 0 && (schema.length > 0 || isCompacted || !isIntact)) {
     if (parent) return [{ table, rollbackTo: parent, schema }];
     if (!first['parent-snapshot-id']) return [{ table, replace: 'all', with: [] }];
   }
   if (isRetype(snapshot)) return [];
-  // The files that a replacement would bring back have no values for a column that has changed its type since.
+  // Reverting an overwrite restores old files, which have no values for a column whose type has changed
+  // since.
   if (snapshot.summary['operation'] !== 'append')
     return schema.length > 0 ? undefined : [{ table, revert: runId }];
   if (isIntact) return [{ table, revert: runId }];

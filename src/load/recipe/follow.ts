@@ -7,7 +7,10 @@ import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
 import type { ColumnType, KnownColumn } from '../../platform/files/tables/columns.ts';
 import { columnIn, type Recipe, type RecipeColumn } from './recipe.ts';
 
-/** The type that a text is read as for a column of the table. SQL converts it to the few that the reader lacks. */
+/**
+ * Returns the type that the file reader uses for a table column. Types that the reader lacks are read as text
+ * and converted in SQL.
+ */
 export const readableType = (type: PrimitiveType): ColumnType =>
   /^(boolean|int|long|float|double|decimal|date|timestamp)/.test(type)
     ? (type.replace(' ', '') as ColumnType)
@@ -22,7 +25,10 @@ export const nameIn = (recipe: Recipe, name: string): string =>
 const fileColumns = ({ columns }: Recipe): [string, RecipeColumn][] =>
   Object.entries(columns).filter(([, { from }]) => !from);
 
-/** The names that a file's columns get. A file without a header has the table's columns, in order. */
+/**
+ * Returns a function that maps a file's titles to column names. A file without a header gets the table's
+ * columns, in order.
+ */
 export const namerOf = (
   recipe: Recipe,
   { columns: areNamed }: InspectOptions,
@@ -55,7 +61,10 @@ const onlyOne = <Value>(values: readonly (Value | undefined)[]): Value | undefin
   return distinct.size === 1 ? [...distinct][0] : undefined;
 };
 
-/** What the recipe says about each column. One without a convention of its own has that which all others share. */
+/**
+ * Returns a lookup of each column's recipe settings. A column without its own convention inherits the one
+ * that the others share.
+ */
 export const knownColumns = (recipe: Recipe, keepsTypes: boolean): ((name: string) => KnownColumn) => {
   const all = Object.values(recipe.columns);
   const usualMark = recipe.decimal ?? onlyOne(all.map(({ decimal }) => decimal));
@@ -81,7 +90,7 @@ export const knownColumns = (recipe: Recipe, keepsTypes: boolean): ((name: strin
   };
 };
 
-/** The reader's options for a file of a table with this recipe. Those that were stated take precedence. */
+/** Builds the reader's options from a table's recipe. Explicit options take precedence. */
 export const followRecipe = (recipe: Recipe, stated: InspectOptions, keepsTypes: boolean): InspectOptions => {
   const titles = fileColumns(recipe).flatMap(([name, column]) => column.titles ?? [name]);
   const columns = fileColumns(recipe).map(([name, column]) => column.titles?.[0] ?? name);

@@ -1,5 +1,6 @@
-// Adds to a recipe what a load proved or stated. Nothing that it holds is overwritten: one odd file, or an option for
-// one load, must not change how the next ordinary file is read.
+// Adds to a recipe the conventions that a load detected or was given. Existing settings are never
+// overwritten: one unusual file, or an option for one load, must not change how the next ordinary file is
+// read.
 
 import { titleKey } from '../../platform/columns/names.ts';
 import type { InspectOptions } from '../../platform/files/staging/inspect.ts';
@@ -17,7 +18,9 @@ const keys = ['decimal', 'dateOrder', 'timeZone'] as const;
 const markName = (mark: Column['decimal']): Conventions['decimal'] =>
   mark && (mark === ',' ? 'comma' : 'point');
 
-/** The conventions that options state for one column by name, or with `*` for all. */
+/**
+ * Returns the conventions that the options set for the named column, or for all columns if `title` is `*`.
+ */
 export const statedConventions = (options: InspectOptions, title: string, name = title): Conventions => {
   const of = <Value extends string>(option: PerColumn<Value> | undefined): Value | undefined => {
     if (title === '*') return optionFor<Value>(option, title);
@@ -31,7 +34,7 @@ export const statedConventions = (options: InspectOptions, title: string, name =
   };
 };
 
-/** `known`, with the conventions of `found` that it lacks. */
+/** Returns `known` with its missing conventions filled in from `found`. */
 export const completed = <Known extends Conventions>(known: Known, found: Conventions): Known => ({
   ...known,
   decimal: known.decimal ?? found.decimal,
@@ -45,7 +48,10 @@ const differences = (known: Conventions, found: Conventions) =>
 const hasConventions = (recipe: Recipe): boolean =>
   [recipe, ...Object.values(recipe.columns)].some(({ decimal, dateOrder }) => decimal ?? dateOrder);
 
-/** A feed may spell a title in a few ways. One that changes every day is not worth keeping. */
+/**
+ * Maximum number of header spellings stored per column, so that a header that changes daily does not grow the
+ * recipe.
+ */
 const maxTitles = 5;
 
 const withTitle = (recipe: Recipe, name: string, title: string | undefined): RecipeColumn => {
@@ -59,7 +65,10 @@ const withTitle = (recipe: Recipe, name: string, title: string | undefined): Rec
     : { ...known, titles: [...titles, title] };
 };
 
-/** The recipe after one file, without its types. Options that contradict it are reported to `notices`. */
+/**
+ * Updates the recipe from one file, except for its types. Options that contradict the recipe are reported to
+ * `notices`.
+ */
 export const learnFrom = (
   recipe: Recipe,
   input: Input,
@@ -107,7 +116,7 @@ export const learnFrom = (
   return isFirst && hasConventions(next) ? { ...next, separator } : next;
 };
 
-/** The recipe of a table with the columns that a load gives it. */
+/** Returns the recipe with the columns and types that the table has after a load. */
 export const withTypes = (
   recipe: Recipe,
   { columns, empty, stated }: Pick<Schema, 'columns' | 'empty' | 'stated'>,

@@ -12,16 +12,19 @@ import { columnIn, type Recipe, type RecipeColumn } from './recipe.ts';
 export type OriginColumn = {
   readonly name: string;
   readonly type: PrimitiveType;
-  /** SQL over a relation with `line`. */
+  /** SQL expression for the value. It may refer to the column `line`. */
   readonly sql: string;
-  /** Set for a value that tells this file from another with the same content. */
+  /** The column's constant value, if it distinguishes this file from another with the same content. */
   readonly value?: string;
 };
 
 const placeholder = /\{([^{}:]+)(?::([^{}]+))?\}/g;
 const literal = (text: string): string => text.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll('*', '.*');
 
-/** The column for a part of the file's name. A renamed one has the part's name as its title. */
+/**
+ * Returns the column for a placeholder of the file name pattern. A renamed column keeps the placeholder's
+ * name as a title.
+ */
 const partColumn = ({ columns }: Recipe, title: string): string =>
   Object.entries(columns).find(
     ([, { from, titles }]) => from === 'name' && titles?.includes(columnName(title)),

@@ -31,9 +31,9 @@ const conventions = {
 const columnSchema = z.strictObject({
   /** Absent while the column has only been empty. */
   type: type.optional(),
-  /** The type was inferred, and may widen. Without this, a value that it cannot hold is quarantined. */
+  /** True if the type was inferred and may widen. Otherwise a value that does not fit is quarantined. */
   widens: z.boolean().optional(),
-  /** What files call the column, if not by its name. */
+  /** The headers that files use for the column, if they differ from its name. */
   titles: z.array(z.coerce.string()).optional(),
   ...conventions,
   /** Files write the values with a percent sign. */
@@ -45,7 +45,7 @@ const columnSchema = z.strictObject({
 });
 
 const recipeSchema = z.strictObject({
-  /** False for a table from before recipes: its types change only with `--evolve`. */
+  /** False for a table created before recipes existed, whose types change only with `--evolve`. */
   evolve: z.boolean().optional(),
   /** The separator of the files in which the conventions were found. */
   separator: z.string().max(1).optional(),
@@ -59,7 +59,10 @@ const recipeSchema = z.strictObject({
   layout: fixedLayoutSchema.optional(),
 });
 
-/** How a table's files are read. It holds only what a file proved or an option stated. */
+/**
+ * Settings for reading a table's files. They come only from unambiguous values or explicit options, never
+ * from guesses.
+ */
 export type Recipe = z.output<typeof recipeSchema>;
 export type RecipeColumn = z.output<typeof columnSchema>;
 
@@ -94,7 +97,9 @@ const hasNoValue = ({ content, records, valueCounts, nullCounts }: LiveFile, id:
   nullCounts?.get(id) === records ||
   (valueCounts !== undefined && valueCounts.size > 0 && !valueCounts.has(id));
 
-/** The table's recipe, with the columns and types that the table has now: a rollback may have brought back others. */
+/**
+ * Returns the table's recipe, adjusted to its current columns and types, which a rollback may have changed.
+ */
 export const recipeOf = async (lake: Lake, table: Table): Promise<Recipe> => {
   const text = table.metadata.properties[recipeProperty];
   const stored = text === undefined ? { evolve: false, columns: {} } : recipeSchema.parse(JSON.parse(text));
@@ -118,7 +123,10 @@ export const recipeOf = async (lake: Lake, table: Table): Promise<Recipe> => {
   return { ...stored, columns };
 };
 
-/** A recipe that was passed in, in place of the stored one. An inferred type may have widened since it was saved. */
+/**
+ * Replaces the stored recipe with a given one. Inferred types keep their stored value, since they may have
+ * widened after the given recipe was saved.
+ */
 export const replacedRecipe = (stored: Recipe, given: Recipe): Recipe => {
   const columns = Object.entries(stored.columns).map(([name, { type, widens }]) => {
     const column = columnIn(given, name);

@@ -28,7 +28,10 @@ export type TableChanges = {
   readonly updated?: number;
 };
 
-/** What a load commits to its table: the columns, the existing rows again if their types change, and its own rows. */
+/**
+ * Builds a load's table changes: the schema changes, a rewrite of existing rows if their types change, and
+ * the new rows.
+ */
 export const tableChanges = async (
   work: Work,
   basis: Table,
@@ -54,7 +57,7 @@ export const tableChanges = async (
   if (!rewritten) return { changes: [{ table, schema: columns, append: data }], written: data };
   work.step(`rewriting ${request.table}`, 'statement');
   const files = await streamDataFiles({ lake: deps.lake, session }, table, rewritten);
-  // Two snapshots in one commit, so that the load's own rows can be rolled back by themselves.
+  // Use two snapshots in one commit, so that the new rows can be rolled back separately from the rewrite.
   const rewrite: Change = {
     id: `${runId}-retype`,
     table,

@@ -1,7 +1,7 @@
 import { duckType, type PrimitiveType } from '../../lake/lake.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
 
-/** A change of type. `zone`: that of dates and local times that become instants. */
+/** A type conversion. `zone` is the time zone for converting dates and local times to instants. */
 export type Conversion = { readonly from: PrimitiveType; readonly to: PrimitiveType; readonly zone?: string };
 
 export const needsZone = ({ from, to }: Conversion): boolean =>

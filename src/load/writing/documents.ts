@@ -1,4 +1,5 @@
-// A CPF or CNPJ is the same key with and without punctuation. A load with such a key writes it as the table has it.
+// A CPF or CNPJ is the same key with and without punctuation, so a load converts such keys to the table's
+// existing format.
 
 import { findTable, planFiles, scanPlan } from '../../lake/lake.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
@@ -49,7 +50,10 @@ const spellingOfTable = async (work: Work, name: string, shape: Shape): Promise<
   );
 };
 
-/** A file's relation, in which the text `column` is spelled like the table's key `name` if that is a CPF or CNPJ. */
+/**
+ * If the key `name` is a CPF or CNPJ, returns `relation` with `column` converted to the table's format for
+ * that key.
+ */
 export const respelled = async (
   work: Work,
   relation: string,

@@ -5,17 +5,23 @@ import { type DuckSession, literalPath, quoteName, quoteText } from '../../platf
 export type CheckedKeys = {
   /** A relation with the key columns of the rows to load. */
   readonly keys: string;
-  /** A table with the `line` of every other row, if there is one. A repeated key also has its `last_line`. */
+  /**
+   * A table with the `line` of each excluded row, or undefined if there are none. A duplicate key also has
+   * its `last_line`.
+   */
   readonly setAside: string | undefined;
 };
 
-/** Keys are compared in several passes, so that the hash table stays small. Beyond the last, DuckDB spills. */
+/**
+ * Keys are compared in several passes, so that the hash table stays small. With more keys than `maxPasses`
+ * covers, DuckDB spills to disk.
+ */
 const keysPerPass = 500_000;
 const maxPasses = 32;
 
 /**
- * Finds the rows that a load with a key sets aside: those with a `problem`, and those whose key a later line repeats.
- * It reads `checked` once, and then only a file of keys and line numbers.
+ * Finds the rows that a keyed load excludes: those with a `problem`, and those whose key a later line
+ * repeats. It reads `checked` once, and then only a file of keys and line numbers.
  */
 export const checkKeys = async (
   { connection, folder }: DuckSession,

@@ -10,20 +10,23 @@ import { columnsOf, type NamedColumn } from '../recipe/recipe.ts';
 import { type Conversion, convertedValue, losesValue, needsZone } from './conversions.ts';
 import { typedText } from './typed-text.ts';
 
-/** In the summary of a snapshot that has the same rows as its parent, in other types. */
+/** Summary entry that marks a snapshot whose rows differ from its parent's only in their column types. */
 export const retypeSummary = { 'lastro.retype': 'true' } as const;
 
 export type Retyped = Conversion & { readonly name: string };
 
 export type SchemaPlan = {
   readonly changes: readonly SchemaChange[];
-  /** The table as it will be. New files are written for it. */
+  /** The table with the schema changes applied. New files are written for this schema. */
   readonly table: Table;
   /** The columns whose values must be written again. */
   readonly retyped: readonly Retyped[];
 };
 
-/** How a table gets these columns. `zoneOf` is asked for a column of dates or local times that become instants. */
+/**
+ * Plans the schema changes that give a table these columns. `zoneOf` supplies the time zone for converting a
+ * column of dates or local times to instants.
+ */
 export const planColumns = (
   basis: Table,
   columns: readonly NamedColumn[],

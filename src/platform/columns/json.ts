@@ -13,7 +13,7 @@ class RepeatedMember {
 const deepest = 1_000;
 const tooDeep = `(nested deeper than ${deepest} levels)`;
 
-/** The same JSON with a text in place of what is nested too deep. */
+/** Replaces the values that are nested too deeply in a JSON text with a placeholder string. */
 const cutDeep = (text: string): string => {
   const parts: string[] = [];
   let depth = 0;
@@ -66,7 +66,10 @@ export const isRecord = (value: unknown): value is object =>
   !isLosslessNumber(value) &&
   !(value instanceof RepeatedMember);
 
-/** `twice`: the member is there more than once, with different values. `deep`: it is nested too deep. */
+/**
+ * A value's JSON type. `twice` is a duplicate member with different values, and `deep` is a value nested too
+ * deeply.
+ */
 export type JsonKind = 'string' | 'number' | 'boolean' | 'object' | 'null' | 'absent' | 'twice' | 'deep';
 
 /** A value as text, with its JSON type. Numbers are as written, and objects and lists are JSON. */
@@ -81,14 +84,14 @@ export const valueText = (value: unknown): { text: string | null; kind: JsonKind
   return { text, kind: text.includes(tooDeep) ? 'deep' : 'object' };
 };
 
-/** `1.5E3` is 1500, `-2e-3` is -0.002; others stay as they are. */
+/** Expands scientific notation: `1.5E3` becomes 1500, and `-2e-3` becomes -0.002. Other text is unchanged. */
 export const plainNumber = (text: string): string => {
   if (!text.includes('e') && !text.includes('E')) return text;
   const parts = /^(-?)(\d+)(?:\.(\d+))?[eE]([+-]?\d+)$/.exec(text);
   if (!parts) return text;
   const [, sign = '', whole = '', fraction = '', power = '0'] = parts;
   const exponent = Number(power);
-  // Beyond any column of 38 digits: left as it is, and so not of its type.
+  // No 38-digit column can hold this number. Leave it unchanged, so that the type check rejects it.
   if (Math.abs(exponent) > 80) return text;
   const digits = whole + fraction;
   const point = whole.length + exponent;
@@ -99,7 +102,7 @@ export const plainNumber = (text: string): string => {
   return `${sign}${before}${after === '' ? '' : `.${after}`}`;
 };
 
-/** JSON text with the digits of its numbers as they came. */
+/** Serialises a value to JSON, keeping the original digits of its numbers. */
 export const jsonText = (value: unknown): string =>
   unlessTooDeep(
     () => writeJson(value),

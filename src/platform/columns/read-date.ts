@@ -12,7 +12,10 @@ const isDay = (day: string): boolean => {
   return !Number.isNaN(time) && new Date(time).toISOString().startsWith(day);
 };
 
-/** A day and a time in the rule's type. Without an offset, a `timestamptz` is UTC or left to `canonicalSql`. */
+/**
+ * Formats a day and time as canonical text of the rule's type. A `timestamptz` without an offset is UTC,
+ * unless the rule has a zone, which `canonicalSql` applies.
+ */
 const canonical = ({ type, zone }: ColumnRule, day: string, time: string, offset?: string) => {
   if (type === 'date') return day;
   if (type === 'timestamp') return offset === undefined ? `${day}T${time}` : undefined;

@@ -2,7 +2,7 @@ import { readNumber } from '../../shared/written/number.ts';
 import { plainNumber } from './json.ts';
 import { type ColumnRule, decimalDigits, type ReadValue } from './rule.ts';
 
-/** As Python, R and PostgreSQL print it. */
+/** Whether the text is infinity as Python, R or PostgreSQL print it. */
 export const isInfinity = (text: string): boolean => /^-?(inf|Inf|Infinity)$/.test(text);
 
 /** Returns the number with a decimal point and without grouping. */
@@ -15,7 +15,10 @@ const writtenNotation =
       ? undefined
       : readNumber(text)?.[isNumber ? '.' : (decimal ?? '.')];
 
-/** Points must separate thousands: 1,234.56 is not a number in this notation, and must not become one. */
+/**
+ * A number with a decimal comma. Points may only separate thousands, so that 1,234.56 is rejected rather than
+ * misread.
+ */
 const commaNumber = /^[+-]?(?:\d{1,3}(?:\.\d{3})+|\d+)(?:,\d*)?$/;
 
 const plainNotation =
@@ -28,7 +31,7 @@ const plainNotation =
 
 const integerBounds = { int: 2n ** 31n, long: 2n ** 63n } as const;
 
-/** Fits a number into an integer or decimal type. Zeros after the last digit that fits are no loss. */
+/** Fits a number into an integer or decimal type. Trailing zeros beyond the scale may be dropped. */
 const exactFit = ({ type }: ColumnRule): ((number: string) => string | undefined) => {
   const bound = type === 'int' || type === 'long' ? integerBounds[type] : undefined;
   const { precision, scale } = decimalDigits(type) ?? { precision: type === 'int' ? 9 : 18, scale: 0 };
@@ -64,7 +67,10 @@ const keepsDigits = (integer: string, value: number, round: (value: number) => n
 const floatNumber = /^[ \t\n\f\r]*[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[ \t\n\f\r]*$/;
 const floatWord = /^[ \t\n\f\r]*[+-]?(?:nan|inf|infinity)[ \t\n\f\r]*$/i;
 
-/** Rounding a fraction is what a float is for. Overflow, underflow and an integer with other digits are not. */
+/**
+ * Fits a number into a float type. Fractions may be rounded. Overflow is rejected, and so are underflow and
+ * integers that lose digits, unless the rule accepts `roundedFloats`.
+ */
 const floatFit = ({ type, accept }: ColumnRule): ((number: string) => string | undefined) => {
   const [round, exactBelow] = type === 'float' ? [Math.fround, 2 ** 24] : [Number, 2 ** 53];
   const mayRound = accept.includes('roundedFloats');

@@ -9,17 +9,20 @@ const booleanWords = /^(?:(true|verdadeiro)|false|falso)$/i;
 /** Whether a text means "no value" in a column of numbers or dates. In a column of text it is kept. */
 export const isMissing = (text: string): boolean => text.length < 8 && missingWords.test(text);
 
-/** `true` or `false` for these words in English or Portuguese. */
+/** Parses the English and Portuguese words for true and false. */
 export const readBoolean = (text: string): string | undefined => {
   const match = booleanWords.exec(text);
   return match ? String(match[1] !== undefined) : undefined;
 };
 
-/** Without NUL, which fixed-width exports leave, and with accents composed, which macOS stores apart. */
+/**
+ * Removes NUL characters, which fixed-width exports leave, and composes accents (NFC), which macOS stores
+ * decomposed.
+ */
 export const cleanText = (text: string): string =>
   text.includes('\0') || /[\u0300-\u036f]/.test(text) ? text.replaceAll('\0', '').normalize('NFC') : text;
 
-/** `readBoolean`, and also `1`, `sim`, `yes`, their initials and their opposites. */
+/** Like `readBoolean`, but also accepts `1`, `sim`, `yes`, their initials and their opposites. */
 export const readBooleanWord = (text: string): string | undefined =>
   readBoolean(text) ??
   (/^(1|s|sim|y|yes|t)$/i.test(text) ? 'true' : /^(0|n|n[aã]o|no|f)$/i.test(text) ? 'false' : undefined);
@@ -43,7 +46,10 @@ const typeReader = (rule: ColumnRule): ReadValue => {
   return isTemporal(rule.type) ? dateReader(rule) : numberReader(rule);
 };
 
-/** The JavaScript form of a rule. Nothing is rounded, cut or guessed, except as the rule's leniencies say. */
+/**
+ * Returns the JavaScript parser for a rule. It rounds, truncates or guesses only as the rule's leniencies
+ * allow.
+ */
 export const ruleReader = (rule: ColumnRule): ReadValue => {
   const read = typeReader(rule);
   const normalizes = rule.accept.includes('normalizedText');

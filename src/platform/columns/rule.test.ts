@@ -11,7 +11,10 @@ afterAll(() => session.close());
 
 const misfit = undefined;
 type Result = string | null | typeof misfit;
-/** A text, its value without leniencies, and the leniency that changes the value. `plain`: SQL decides it too. */
+/**
+ * A test case: a text, its strict value, the leniency that changes it, and its lenient value. `plain` means
+ * that SQL parses it too.
+ */
 type Case = readonly [text: string, value: Result, how?: 'plain' | Leniency, lenient?: Result];
 
 const cases: readonly (readonly [Omit<ColumnRule, 'accept'>, readonly Case[]])[] = [
@@ -172,7 +175,9 @@ const cases: readonly (readonly [Omit<ColumnRule, 'accept'>, readonly Case[]])[]
   ],
 ];
 
-/** What both forms make of the texts, as DuckDB prints it. */
+/**
+ * Parses the texts with the rule's JavaScript and SQL forms, and returns both results as DuckDB prints them.
+ */
 const bothForms = async (rule: ColumnRule, texts: readonly string[]) => {
   const literal = (text: Result): string =>
     text?.isWellFormed() ? `decode(unhex(${quoteText(Buffer.from(text).toString('hex'))}))` : 'NULL::VARCHAR';

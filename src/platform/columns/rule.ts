@@ -7,7 +7,7 @@ import type { DateOrder } from '../../shared/written/date.ts';
 import type { DocumentKind } from '../../shared/written/document.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
 
-/** Named as in Iceberg. */
+/** A column type, with Iceberg's name for it. */
 export type ColumnType =
   | 'string'
   | 'boolean'
@@ -20,17 +20,25 @@ export type ColumnType =
   | 'timestamp'
   | 'timestamptz';
 
-/** What a rule may accept beyond plain numbers, `true`, `false` and ISO 8601. All of them are the common defaults. */
+/**
+ * The formats that a rule may accept beyond plain numbers, `true`, `false` and ISO 8601. The common defaults
+ * enable all of them.
+ */
 export const commonLeniencies = [
   /** An empty text is null. */
   'emptyAsNull',
   /** `NULL`, `N/A`, `NaN`, `-` and the like are null, except in a text column. */
   'missingWords',
-  /** `1`, `sim`, `yes`, `verdadeiro` and their opposites. */
+  /** `1`, `sim`, `yes`, `verdadeiro` and their opposites are booleans. */
   'booleanWords',
-  /** Thousands separators, `R$`, `%`, exponents, and negatives as `1-` or `(1,00)`. */
+  /**
+   * Numbers may have thousands separators, `R$`, `%`, exponents, and negatives written as `1-` or `(1,00)`.
+   */
   'writtenNumbers',
-  /** `5/3/2026`, `5 mar 2026`, `20260305`, serial dates, AM and PM, midnight as a date, a date as midnight, zeros as null. */
+  /**
+   * Dates may be written as `5/3/2026`, `5 mar 2026`, `20260305` or serial numbers, and times with AM or PM.
+   * Midnight timestamps and dates are interchangeable, and an all-zero date is null.
+   */
   'writtenDates',
   /** Timestamps are cut to microseconds. SQL Server and .NET write seven decimals. */
   'subMicroseconds',
@@ -45,17 +53,20 @@ export type Leniency = (typeof commonLeniencies)[number];
 export type ColumnRule = {
   readonly type: ColumnType;
   readonly accept: readonly Leniency[];
-  /** If unset, the mark is a point, and a number with a comma does not fit. */
+  /** The decimal mark. If unset, it is a point, and a number with a comma is rejected. */
   readonly decimal?: DecimalMark | undefined;
-  /** For `writtenDates`. If unset and not implied by `format`, a date such as 05/03/2026 does not fit. */
+  /**
+   * The order of day and month for `writtenDates`. If unset and not implied by `format`, a date such as
+   * 05/03/2026 is rejected.
+   */
   readonly dateOrder?: DateOrder | undefined;
-  /** The first of the hundred years that two-digit years stand for. */
+  /** The first year of the 100-year range to which two-digit years are mapped. */
   readonly centuryStart?: number | undefined;
   /** A pattern of `yyyy`, `MM`, `dd`, `HH`, `mm` and `ss`, or `epoch` or `epoch_ms`. */
   readonly format?: string | undefined;
   /** The zone of a `timestamptz` without an offset, and of an epoch that becomes a date or local time. Default UTC. */
   readonly zone?: string | undefined;
-  /** Values that lost their leading zeros get them back. */
+  /** Marks a CPF or CNPJ column, whose lost leading zeros are restored. */
   readonly document?: DocumentKind | undefined;
 };
 

@@ -14,7 +14,7 @@ const matches = (text: string, pattern: string): string =>
 export const needsConversion = (rule: ColumnRule): boolean =>
   isEpoch(rule) || (rule.type === 'timestamptz' && rule.zone !== undefined);
 
-/** The typed value of the canonical text that the rule's JavaScript form returned. */
+/** Returns SQL that converts the JavaScript parser's canonical text to the column's type. */
 export const canonicalSql = (rule: ColumnRule, text: string): string => {
   const cast = `CAST(${text} AS ${sqlType(rule.type)})`;
   if (!needsConversion(rule)) return cast;
@@ -48,7 +48,7 @@ const temporalForms = (rule: ColumnRule, text: string, cast: string): PlainForm[
 const numberForms = ({ type, decimal }: ColumnRule, text: string, cast: string): PlainForm[] => {
   const isFloat = type === 'double' || type === 'float';
   const scale = isFloat ? 30 : (decimalDigits(type)?.scale ?? 0);
-  // A float holds every integer of so many digits exactly.
+  // A float represents every integer of up to this many digits exactly.
   const digits = type === 'float' ? 7 : type === 'double' ? 15 : 18;
   const mark = decimal === ',' ? ',' : String.raw`\.`;
   const fraction = scale === 0 ? '' : String.raw`(${mark}\d{1,${scale}})?`;
@@ -65,8 +65,9 @@ const numberForms = ({ type, decimal }: ColumnRule, text: string, cast: string):
 };
 
 /**
- * The SQL form of a rule: the spellings that SQL decides by itself. `cast` is DuckDB's own, too lenient, reading of the
- * text; a caller that computes it in an inner query saves its repetition.
+ * Returns the SQL form of a rule: the formats that SQL can parse without JavaScript. `cast` is DuckDB's own
+ * cast of the text, which is too lenient alone; a caller can compute it once in an inner query to avoid
+ * repeating it.
  */
 export const plainForms = (
   rule: ColumnRule,
@@ -84,7 +85,7 @@ export const plainForms = (
   return [[conditions.filter(Boolean).join(' AND ') || 'true', text]];
 };
 
-/** The value of a plainly written text. Null means that the JavaScript form must decide. */
+/** Returns SQL that parses a text in a plain format. It yields null if the JavaScript parser is needed. */
 export const plainSql = (rule: ColumnRule, text: string, cast?: string): string => {
   const forms = plainForms(rule, text, cast).map(([when, value]) => `WHEN ${when} THEN ${value}`);
   return forms.length === 0 ? `NULL::${sqlType(rule.type)}` : `CASE ${forms.join(' ')} END`;

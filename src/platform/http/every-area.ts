@@ -1,2 +1,5 @@
-/** Whether a principal has all areas (`*`). It is apart from `auth.ts`, so that lake commands load no token library. */
+/**
+ * Whether a principal has access to all areas (`*`). This is separate from `auth.ts`, so that lake commands
+ * load no token library.
+ */
 export const isForEveryArea = ({ areas }: { readonly areas: ReadonlySet<string> }): boolean => areas.has('*');

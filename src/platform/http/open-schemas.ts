@@ -36,7 +36,7 @@ const reachableFrom = (roots: JsonSchema[], components: Record<string, JsonSchem
   return found;
 };
 
-/** The property whose text tells the variants of a union apart. */
+/** Finds the property whose string value distinguishes the variants of a union. */
 const discriminatorOf = (variants: readonly JsonSchema[]): string | undefined =>
   variants[0]?.required?.find((name) => {
     const values = variants.flatMap(({ properties }) => properties?.[name]?.enum ?? [null]);

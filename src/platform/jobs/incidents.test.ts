@@ -9,7 +9,7 @@ type Row = Record<string, string | undefined>;
 
 const foreign = { sys_id: 's0', number: 'INC0', state: '2', correlation_id: 'cards' };
 
-/** The Table API, with one open incident of another team. */
+/** Starts a fake ServiceNow Table API that has one open incident of another team. */
 const startInstance = async ({
   ignoresClause = false,
   closeCode = 'Resolved by request',

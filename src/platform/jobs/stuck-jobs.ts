@@ -1,8 +1,9 @@
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 
 /**
- * Exports the dead jobs that need a person. The next run of an internal schedule that repeats at least hourly does the
- * work of a failed one, so such a job counts only after failing for 15 minutes without a success.
+ * Exports a gauge of the dead jobs that need an operator. If an internal schedule repeats at least hourly,
+ * its next run replaces a failed one, so such a job counts only after failing for 15 minutes without a
+ * success.
  */
 export const watchStuckJobs = (deps: GaugeDeps): void =>
   queriedGauge(

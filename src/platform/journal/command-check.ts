@@ -3,13 +3,19 @@ import { ExpectedError } from '../cli/errors.ts';
 import { openConfiguredStore } from '../store/configured-store.ts';
 import { isBehind } from './state.ts';
 
-/** Compares a command's database with the store. After a restore, no API or worker may have done so yet. */
+/**
+ * Detects a restore by checking whether the database is older than the object store. No API or worker may
+ * have checked this yet.
+ */
 export const detectRestore = async (context: CliContext): Promise<boolean> => {
   const db = await context.postgres();
   return withOpened(openConfiguredStore(context.config()), ({ store }) => isBehind({ db, store }));
 };
 
-/** For commands that vouch for what is on record. @throws ExpectedError if a restore awaits reconciliation */
+/**
+ * Guards commands whose output relies on complete records. @throws ExpectedError if a restore awaits
+ * reconciliation
+ */
 export const requireReconciled = async (context: CliContext, what = 'mandates'): Promise<void> => {
   if (await detectRestore(context))
     throw new ExpectedError(

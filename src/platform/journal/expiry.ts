@@ -2,7 +2,10 @@ import { mapSettled } from '../concurrency.ts';
 import type { Db } from '../postgres/pool.ts';
 import { recentPrefix, type Stores, segmentFolder } from './state.ts';
 
-/** Days for which the desk's entries are kept: longer than Lastro's backups, and than Aurora's, which reach back 35 days at most. */
+/**
+ * Returns the retention in days of the order desk's journal entries. It exceeds that of Lastro's backups, and
+ * Aurora's maximum of 35 days.
+ */
 export const recentEntryDays = (backupKeepDays: number): number => Math.max(35, backupKeepDays) + 1;
 
 /** Deletes old checkpoints, and up to 500 segments that hold only the desk's entries and that no restore can need any more. */
@@ -15,7 +18,7 @@ export const expireSegments = async ({ db, store }: Stores, days: number): Promi
     [days, recentPrefix],
   );
   if (rows.length === 0) return;
-  // Objects first: one without its row would look like a restore.
+  // Delete the objects first, because an object without its row would look like a database restore.
   await mapSettled(rows, 8, ({ id }) => store.remove(`${segmentFolder}${id}`));
   await db.query('DELETE FROM journal_segments WHERE segment_id = ANY ($1)', [rows.map(({ id }) => id)]);
 };

@@ -7,12 +7,12 @@ export type Undone = {
   readonly id: string;
   /** When the change was made, in ISO 8601. */
   readonly at: string;
-  /** Whether it is in effect again. If not, `text` says what to do. */
+  /** Whether the change was reapplied. If not, `text` says what to do. */
   readonly reapplied: boolean;
   readonly text: string;
 };
 
-/** The changes as one section for each area, oldest first. */
+/** Formats the changes as one section per area, oldest first. */
 export const undoneText = (undone: readonly Undone[]): string[] =>
   [...Map.groupBy(undone, ({ area }) => area ?? '')]
     .sort(([one], [other]) => one.localeCompare(other))

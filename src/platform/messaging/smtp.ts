@@ -31,7 +31,7 @@ export const openMailer = ({
   const tokens = auth?.type === 'oauth' ? openConnectionTokens(auth, tls) : undefined;
   /** Each message has its own connection, with the current token and certificates. */
   const withTransport = async (work: (transport: Transporter) => Promise<unknown>): Promise<void> => {
-    // Loaded for the first message: most processes send none.
+    // Imported on first use, because most processes send no e-mail.
     const { createTransport } = await import('nodemailer');
     const accessToken = await tokens?.token();
     const transport = createTransport({

@@ -11,28 +11,30 @@ const columns = z
 
 /** Every text, JSON and binary column of a table, by what an erasure does with it. */
 const tableSchema = z.strictObject({
-  /** The capability's own erasure removes the person, unless the record must be retained. */
+  /**
+   * Columns from which the capability's own erasure removes the person, unless the record must be retained.
+   */
   erased: columns,
-  /** Free text: a text that names the person is replaced. */
+  /** Free-text columns, in which a text that names the person is replaced. */
   redacted: columns,
-  /** A row that names the person here is deleted. */
+  /** Columns whose whole row is deleted if they name the person. */
   deleted: columns,
-  /** Housekeeping deletes the row after `expiresAfter`. */
+  /** Columns whose row housekeeping deletes after `expiresAfter`. */
   expires: columns,
   expiresAfter: z.string().optional(),
-  /** Never erased by `lastro erase`, which reports it. */
+  /** Columns that `lastro erase` reports but never erases. */
   kept: columns,
   /** Those of the `kept` columns that are free text, and so are searched for names and e-mail addresses too. */
   text: columns,
   /** The one of the `kept` columns that has a person's opaque id instead of their CPF. */
   personId: z.string().optional(),
-  /** Cannot hold personal data: ids, states, hashes. */
+  /** Columns that cannot hold personal data, such as ids, states and hashes. */
   plain: columns,
   /** A SQL condition for rows that must not be redacted yet. */
   busy: z.string().optional(),
   /** The column with the key of the order that a row belongs to, and is erased or retained with. */
   order: z.string().optional(),
-  /** A column with a CPF, and then those with that person's name or e-mail address. */
+  /** A CPF column, followed by the columns with that person's name or e-mail address. */
   identity: columns,
 });
 
@@ -40,8 +42,8 @@ const prefixSchema = z.strictObject({
   prefix: z.string(),
   about: z.string(),
   /**
-   * `erased`: by the capability's own erasure. `expires`: by itself. `searched`: text that `erase` searches and reports.
-   * `plain`: no personal data.
+   * How the objects are erased. `erased`: the capability erases them. `expires`: they expire automatically.
+   * `searched`: `lastro erase` searches and reports them. `plain`: they hold no personal data.
    */
   erasure: z.enum(['erased', 'expires', 'searched', 'plain']),
 });

@@ -5,7 +5,7 @@ import { transaction } from '../postgres/pool.ts';
 import { type CataloguedTable, cataloguedTables } from './catalogue.ts';
 import { mentionSql, type Person } from './search.ts';
 
-/** What stands in place of an erased text. */
+/** The placeholder that replaces an erased text. */
 export const erasedText = 'Texto apagado';
 
 /** JSON in which each text or number that names the person is replaced as a whole. */

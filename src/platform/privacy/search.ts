@@ -21,7 +21,7 @@ export const mentionSql = (column: string, { cpf, aliases }: Person): string => 
 
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** The person with the names and e-mail addresses that are on record for the CPF. */
+/** Looks up the names and e-mail addresses that are stored for a CPF. */
 export const identify = async (db: Db, cpf: string): Promise<Person> => {
   const selects = cataloguedTables().flatMap(({ table, identity: [document, ...aliases] }) =>
     document ? [`SELECT lower(unnest(ARRAY[${aliases}])) AS alias FROM ${table} WHERE ${document} = $1`] : [],
@@ -31,7 +31,7 @@ export const identify = async (db: Db, cpf: string): Promise<Person> => {
   return { cpf, aliases: rows.flatMap(({ alias }) => (alias && /\S[ @]\S/.test(alias) ? [alias] : [])) };
 };
 
-/** A column of the database that has the person. */
+/** A database column that mentions the person. */
 export type DatabaseFinding = {
   readonly activity: string;
   readonly table: string;
@@ -43,8 +43,9 @@ export type DatabaseFinding = {
 };
 
 /**
- * Searches every column of the catalogue, with one scan per table. Records are searched for the CPF alone, because a
- * name or a shared mailbox may be somebody else's; free text and outboxes for the aliases too.
+ * Searches every column of the catalogue, with one scan per table. Records are searched for the CPF only,
+ * because a name or a shared mailbox may be somebody else's. Free text and outboxes are also searched for the
+ * aliases.
  * @param personIds the person's opaque ids
  */
 export const searchDatabase = async (

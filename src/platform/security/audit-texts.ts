@@ -2,10 +2,13 @@ import { hash, randomBytes } from 'node:crypto';
 
 type Detail = Record<string, unknown>;
 
-/** The members of an entry's detail in which people write what they like. */
+/** The free-text members of an audit entry's detail. */
 const freeText = new Set(['purpose', 'reason', 'why', 'sql', 'query', 'hold']);
 
-/** Splits a detail into what is sealed and the free text that is stored beside it, which the sealed part has a hash of. */
+/**
+ * Splits an audit detail into a sealed part and free text that is stored separately. The sealed part holds
+ * the text's hash.
+ */
 export const splitDetail = (detail: Detail): { sealed: Detail; text?: { sha256: string; json: string } } => {
   const { free, fixed = [] } = Object.groupBy(Object.entries(detail), ([key, value]) =>
     freeText.has(key) && typeof value === 'string' ? 'free' : 'fixed',
@@ -22,7 +25,10 @@ export const auditTextSql = (alias: string): string =>
     WHERE x.hash_sha256 = substring(${alias}.detalhe FROM '"textSha256":"([0-9a-f]{64})"')
       AND x.hash_sha256 = encode(sha256(convert_to(x.texto, 'UTF8')), 'hex'))`;
 
-/** An entry's detail as it was recorded. `textSha256` stays in place of a text that is gone. */
+/**
+ * Reassembles an audit entry's detail from its sealed part and its text. If the text is gone, `textSha256`
+ * remains instead.
+ */
 export const joinDetail = (sealed: string, text: string | null): Detail => {
   if (text === null) return JSON.parse(sealed) as Detail;
   const { textSha256: _, salt: __, ...detail } = { ...JSON.parse(sealed), ...JSON.parse(text) } as Detail;

@@ -21,9 +21,10 @@ const unavailable = (reason: string, detail: string): Problem =>
   new Problem('unavailable', `Cannot issue the PDF: ${detail}`, { members: { reason } });
 
 /**
- * Timestamps the bank's signatures through the connection `signatures.timestamps`; undefined without one. The function
- * throws the Problem `unavailable` if the authority fails, a certificate is revoked, or required data is missing.
- * Without an identity, only the authority's chain is examined.
+ * Returns a function that timestamps the bank's signatures through the connection `signatures.timestamps`, or
+ * undefined if that is not configured. The function throws the Problem `unavailable` if the authority fails,
+ * a certificate is revoked, or required data is missing. Without an identity, only the authority's chain is
+ * examined.
  */
 export const openDocumentTimestamps = async (
   config: TimestampSettings,

@@ -55,7 +55,10 @@ export type PdfChecker = (
   options?: Pick<CheckOptions, 'original'> & Caller,
 ) => Promise<PdfCheck>;
 
-/** A checker for routes: an unreadable trust store is the Problem `unavailable`, which names no path. */
+/**
+ * Wraps a checker for HTTP routes. An unreadable trust store becomes the Problem `unavailable`, which reveals
+ * no path.
+ */
 export const forRequests =
   (check: PdfChecker): PdfChecker =>
   (bytes, options) =>
@@ -66,7 +69,9 @@ export const forRequests =
       });
     });
 
-/** Renewed CRLs and removed roots take effect this much later. */
+/**
+ * Reload interval of the trust store, and thus the delay before renewed CRLs and removed roots take effect.
+ */
 const trustReloadMs = 60_000;
 
 /** Gives the contents of SIGNATURE_TRUST, read on first use and again when they are a minute old. */
@@ -99,7 +104,8 @@ export const openPdfChecker = (
     let { check, wantedCrls } = await examine(bytes, { ...options, trust });
     const asked = new Set<string>();
     const crls = [...(trust?.crls ?? [])];
-    // Once a timestamp authority's CRL is there, its timestamp counts, and the signer's CRL may turn out to be needed.
+    // Fetch in rounds: a timestamp counts only once its authority's CRL is available, and the signer's CRL
+    // may then be needed too.
     for (let round = 0; trust && round < 3; round++) {
       const fetched = await fetchCrls(wantedCrls.filter((address) => !asked.has(address)));
       if (fetched.length === 0) break;

@@ -53,9 +53,12 @@ export type CheckedSignature = Outcome &
      * signature, so it was made at some time between the two.
      */
     claimedAt?: string | undefined;
-    /** Set if the signer states no time, or one without a zone, so that the signature may be of any age. */
+    /**
+     * Set if the signer states no time, or a time without a zone, in which case the signature's age is
+     * unknown.
+     */
     undated?: true | undefined;
-    /** Set with the codes `revoked` and `revoked_since`. */
+    /** The time of revocation. Set with the codes `revoked` and `revoked_since`. */
     revokedAt?: string | undefined;
     /** The SHA-256 of the signed bytes. It is the same in any copy or later revision of the file. */
     digest?: string | undefined;
@@ -66,17 +69,20 @@ export type CheckedSignature = Outcome &
   };
 
 /**
- * Whether a file is a given contract plus signatures and validation data only. `differs` includes a contract that the
- * signing tool saved anew. `unknown`: the file cannot be read, an appearance may hide part of the contract, or a
- * signature that is not valid shows something on a page.
+ * Whether a file is a given contract plus only signatures and validation data. A contract that the signing
+ * tool rewrote is `differs`. The result is `unknown` if the file cannot be read, an appearance may hide part
+ * of the contract, or a signature that is not valid is visible on a page.
  */
 export type OriginalMatch = 'matches' | 'differs' | 'unknown';
 
-/** The whole is `valid` only if there is a signature and all are `valid`. Signatures are in the order of signing. */
+/**
+ * The result for a PDF. It is `valid` only if there is a signature and all are `valid`. Signatures are in
+ * signing order.
+ */
 export type PdfCheck = Outcome & {
   caveats: string[];
   signatures: CheckedSignature[];
-  /** Present if `original` was given. */
+  /** The comparison with the unsigned contract. Present if the option `original` was given. */
   original?: OriginalMatch;
 };
 
@@ -97,14 +103,14 @@ export type CheckOptions = {
   readonly original?: { readonly sha256: string; readonly length: number } | undefined;
 };
 
-/** A file beyond one of these is `indeterminate`. */
+/** Limits of a PDF check. A file that exceeds one is `indeterminate`. */
 export const pdfLimits = {
   bytes: 32 * 1_048_576,
-  /** Document timestamps included. */
+  /** Maximum number of signatures, including document timestamps. */
   signatures: 50,
-  /** Incremental updates after the first signature, or after the original. */
+  /** Maximum number of incremental updates after the first signature, or after the original. */
   revisions: 150,
-  /** Levels of form fields and of ASN.1. */
+  /** Maximum nesting depth of form fields and of ASN.1. */
   nesting: 48,
   chainLength: 8,
   /** Limits on the decoded size of one stream, and of all streams together. */

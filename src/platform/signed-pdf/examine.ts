@@ -16,13 +16,15 @@ import { checkSignature, earliest, type Opened, openSignature, type Proof } from
 
 export type Examination = {
   readonly check: PdfCheck;
-  /** Where the CRLs that were missing are published. */
+  /** The URLs of the CRLs that were missing. */
   readonly wantedCrls: readonly string[];
 };
 
 type Entry = { readonly field: SignatureField; readonly opened: Opened | Refusal };
 
-/** ICP-Brasil's store has hundreds of certificates, so a thread keeps those of its last check parsed. */
+/**
+ * Caches the parsed certificates of this thread's last check, because ICP-Brasil's trust store has hundreds.
+ */
 let lastStore = new Map<string, { certificate: Certificate; isAnchor: boolean }>();
 
 const parseStore = (certificates: readonly Uint8Array[]) => {
@@ -92,7 +94,7 @@ const checkEntries = (entries: readonly Entry[], updates: readonly Update[], val
   return { signatures, caveats, broken };
 };
 
-/** @param unproven the fields whose signatures are not valid: nobody answers for what their appearances show */
+/** @param unproven the fields whose signatures are not valid, so that their appearances cannot be trusted */
 const matchOf = (updates: readonly Update[], unproven: ReadonlySet<string>): OriginalMatch => {
   const codes = updates.flatMap(({ refusal }) => refusal?.code ?? []);
   if (codes.includes('changed_after')) return 'differs';

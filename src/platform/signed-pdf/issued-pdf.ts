@@ -13,8 +13,8 @@ const hasOnlyValidationData = (pdf: Buffer, length: number): Promise<boolean> =>
   );
 
 /**
- * Checks that one signature covers the whole of a PDF issued by this program, apart from the validation data that follows
- * a timestamped one. Whether its certificate is trusted is the caller's question.
+ * Checks that one signature covers the whole of a PDF issued by this program, apart from the validation data
+ * that follows a timestamped signature. The caller must check whether the certificate is trusted.
  * @returns the certificate, and the part of the file that it signed
  */
 export const checkIssuedPdf = async (

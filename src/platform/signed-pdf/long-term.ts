@@ -21,7 +21,8 @@ import { clockSkewMs, readCrl, revocationOf } from './pki/crl.ts';
 import { checkTimestamp, verifyTimestamp } from './pki/timestamp.ts';
 import { attempt, Refusal, readable } from './refusal.ts';
 
-// What turns a signature of PAdES level B-B into B-LT (ETSI EN 319 142-1, 6.3): a timestamp, and validation data.
+// Upgrades a PAdES signature from level B-B to B-LT (ETSI EN 319 142-1, 6.3) by adding a timestamp and
+// validation data.
 
 const sha256Id = '2.16.840.1.101.3.4.2.1';
 
@@ -71,7 +72,7 @@ export const requestTimestamp = async (connection: HttpConnection, content: Buff
 export type ValidationData = {
   readonly certificates: readonly Buffer[];
   readonly crls: readonly Buffer[];
-  /** What a validator will not find in the file, such as `a current CRL of "AC X"`. */
+  /** The validation data that could not be found, such as `a current CRL of "AC X"`. */
   readonly missing: readonly string[];
   /** The names of revoked certificates. */
   readonly revoked: readonly string[];
@@ -91,8 +92,8 @@ const pathOf = (certificate: Certificate, pool: readonly Certificate[]): Certifi
 const nameOf = (name: pkijs.RelativeDistinguishedNames): string => `"${commonName(name) ?? 'unnamed'}"`;
 
 /**
- * Collects the chains and current CRLs of a signer (the first of `own`, if any) and of a token's authority, from those two, from
- * SIGNATURE_TRUST and through the connection `signatures.revocation`.
+ * Collects the chains and current CRLs of a signer (the first of `own`, if any) and of a token's authority.
+ * The sources are `own`, the token, SIGNATURE_TRUST and the connection `signatures.revocation`.
  */
 export const openValidationData = (
   config: Partial<Pick<Config, 'SIGNATURE_TRUST' | 'LASTRO_CONNECTIONS'>>,
@@ -143,7 +144,7 @@ export const withValidationData = async (
   const store = PdfDict.of({ Certs: streams(certificates), ...(crls.length > 0 && { CRLs: streams(crls) }) });
   pdf.getCatalog().set('DSS', pdf.register(store));
   const saved = Buffer.from(await pdf.save({ incremental: true }));
-  // The library writes the whole file anew if it cannot append, which would break the signature.
+  // If the library cannot append, it rewrites the whole file, which would break the signature.
   if (!saved.subarray(0, signed.length).equals(signed)) throw new Error('expected an incremental update');
   return saved;
 };

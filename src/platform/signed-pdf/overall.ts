@@ -1,7 +1,10 @@
 import type { CheckedSignature, Outcome } from './contract.ts';
 import { outcome } from './refusal.ts';
 
-/** A file's result, from those of its signatures. `broken` is that of a document timestamp that is not intact. */
+/**
+ * Combines the signatures' results into the file's result. `broken` is the result of a damaged document
+ * timestamp, if any.
+ */
 export const overall = (signatures: readonly CheckedSignature[], broken?: Outcome): Outcome => {
   const worst =
     signatures.find(({ status }) => status === 'invalid') ??

@@ -16,11 +16,13 @@ export const outcome = (code: CheckCode, reason: string): Outcome => ({
   reason,
 });
 
-/** A parser's own message may quote the file, so it is not passed on. */
+/** Converts an error to a `Refusal`. A parser's own message is dropped, because it may quote the file. */
 export const refusalOf = (error: unknown, what: string): Refusal =>
   error instanceof Refusal ? error : new Refusal('unreadable', `${what} is damaged and cannot be read.`);
 
-/** The result of a step, or why there is none. `what` names the part that the step reads. */
+/**
+ * Runs a step, and returns its result or a `Refusal` if it throws. `what` names the part that the step reads.
+ */
 export const attempt = <Result>(what: string, step: () => Result): Result | Refusal => {
   try {
     return step();
@@ -29,7 +31,7 @@ export const attempt = <Result>(what: string, step: () => Result): Result | Refu
   }
 };
 
-/** The results for those items that can be read. */
+/** Applies `read` to each item, and skips the items for which it throws. */
 export const readable = <Item, Result>(items: readonly Item[], read: (item: Item) => Result): Result[] =>
   items.flatMap((item) => {
     try {

@@ -29,7 +29,10 @@ export type Opened = {
 const maxTokens = 8;
 const detachedFormats = ['adbe.pkcs7.detached', 'ETSI.CAdES.detached', 'PBAD.PAdES'];
 
-/** Any purpose, client authentication and e-mail (which ICP-Brasil's certificates have), and document signing. */
+/**
+ * The extended key usages that permit signing: any purpose, client authentication and e-mail (which
+ * ICP-Brasil's certificates have), and document signing.
+ */
 const signingPurposes = [
   '2.5.29.37.0',
   '1.3.6.1.5.5.7.3.2',
@@ -107,7 +110,7 @@ const checkUpdates = (field: SignatureField, updates: readonly Update[]): string
     : [];
 };
 
-/** When something is proven to have existed, and on what reservations. */
+/** The time at which a timestamp proves that something existed, with the caveats of that proof. */
 export type Proof = { readonly at: Date; readonly caveats: readonly string[] };
 
 export const earliest = (proofs: readonly (Proof | undefined)[]): Proof | undefined =>

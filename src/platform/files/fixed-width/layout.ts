@@ -20,7 +20,7 @@ export const boundsOf = (at: Positions): [from: number, to: number] => {
 
 const field = z.strictObject({
   at: positions,
-  /** A number with so many implied decimals. Without this or `date`, the field is text. */
+  /** Makes the field a number with this many implied decimals. Without this or `date`, the field is text. */
   decimals: z.int().min(0).max(18).optional(),
   date: z.enum(['ddMMyyyy', 'ddMMyy', 'yyyyMMdd', 'yyMMdd']).optional(),
 });
@@ -40,7 +40,10 @@ const recordType = z.strictObject({
   when: z
     .record(z.string().regex(/^[1-9]\d*$/), z.string('expected text in quotes, such as "3"'))
     .default({}),
-  /** The fields of a `header` go to all rows below it; those of a `continuation`, to the row above it. */
+  /**
+   * The fields of a `header` are copied to all rows below it, and those of a `continuation` are added to the
+   * row above it.
+   */
   role: z.enum(['header', 'row', 'continuation', 'trailer', 'skip']).default('row'),
   /** A file may lack this header, continuation or trailer of a group. Its fields are null then. */
   optional: z.boolean().optional(),

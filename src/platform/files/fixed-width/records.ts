@@ -15,7 +15,7 @@ const withDecimals = (value: bigint, decimals: number): string => {
   return value < 0n ? `-${text}` : text;
 };
 
-/** Undefined if the text is not of the field's kind. */
+/** Parses the text of a field. Returns undefined if it is not a valid number or date for that field. */
 const cellOf = (text: string, { decimals, date }: FixedField): Cell | undefined => {
   if (text === '') return null;
   if (decimals !== undefined) {
@@ -26,7 +26,8 @@ const cellOf = (text: string, { decimals, date }: FixedField): Cell | undefined 
   if (/^0+$/.test(text)) return null;
   if (text.length !== date.length || !/^\d+$/.test(text)) return undefined;
   const part = (letter: string): string => text.slice(date.indexOf(letter), date.lastIndexOf(letter) + 1);
-  // A month's name leaves no doubt about the order, and leaves a year of two digits to the column's rule.
+  // Writing the month by name makes the order unambiguous, and lets the column's rule expand a two-digit
+  // year.
   const month = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ')[Number(part('M')) - 1];
   return month && `${part('d')} ${month} ${part('y')}`;
 };

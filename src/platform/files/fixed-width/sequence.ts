@@ -1,5 +1,5 @@
-// Finds records that are missing from a fixed-width file. Its trailers cannot show that if the sender counted only what
-// it wrote.
+// Detects records that are missing from a fixed-width file. Trailer totals cannot reveal them if the sender
+// counted only the records that it wrote.
 
 import type { FixedLayout, RecordType } from './layout.ts';
 
@@ -24,7 +24,10 @@ const continuationsOf = ({ records }: FixedLayout): Map<string, string[]> => {
   return byRow;
 };
 
-/** The trailer that ends the group of each header: the one whose checks count from it. */
+/**
+ * Maps each header type to the trailer that ends its group, which is the trailer whose checks count from that
+ * header.
+ */
 const trailersOf = ({ records }: FixedLayout): Map<string, string> =>
   new Map(
     Object.entries(records).flatMap(([name, { role, checks, optional }]) =>
@@ -42,11 +45,14 @@ export const openSequence = (layout: FixedLayout, fail: Fail) => {
     role === 'header' && !optional ? [name] : [],
   );
   const [continuations, trailers] = [continuationsOf(layout), trailersOf(layout)];
-  /** The line of each header in effect. */
+  /** The line number of each header whose group is still open. */
   const open = new Map<string, number>();
   let row: { readonly line: number; readonly awaited: Set<string> } | undefined;
 
-  /** Reported at the end, because a trailer that disagrees says more: the record was lost, and is not optional. */
+  /**
+   * The first missing record. It is reported at the end, because a trailer mismatch is a better error: it
+   * shows that the record was lost rather than optional.
+   */
   let first: { readonly line: number; readonly expected: string } | undefined;
 
   const lacks = (line: number, name: string, place: 'above' | 'below'): void => {

@@ -1,7 +1,7 @@
 import type { Source } from '../source.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 
-/** What a file's format is recognised by. */
+/** The information from which a file's format is detected. */
 export type FileStart = {
   readonly name: string;
   /** The first 200 bytes, as Latin-1 text. */
@@ -13,20 +13,22 @@ export type FileFormat = {
   /** The format's name in messages, such as `a Parquet file`. */
   readonly label: string;
   readonly matches: (file: FileStart) => boolean;
-  /** For a refused format: what to do instead. Default: save it as CSV or XLSX. */
+  /** Advice to show if the format is rejected. The default is to save the file as CSV or XLSX. */
   readonly advice?: string;
-  /** Plain text, which a fixed-width layout applies to if one is given. */
+  /** True for plain text, which is read with a fixed-width layout if one is given. */
   readonly takesLayout?: boolean;
-  /** The files of a folder that are loaded without being named. */
+  /** The extensions of the files that are picked up when a folder is loaded. */
   readonly extensions?: readonly string[];
-  /** For a format whose column types are inferred from its cells. @throws FileError */
+  /** Opens a file of a format whose column types are inferred from its cells. @throws FileError */
   readonly open?: (source: Source, options: RecordOptions) => Promise<Records>;
-  /** For a format that declares its types and that DuckDB reads: the SQL relation of a local file. */
+  /** Returns the SQL relation of a local file, for a typed format that DuckDB reads directly. */
   readonly relation?: (path: string) => string;
-  /** A grid of cells, as a person would save it from a spreadsheet. Uploads and `csvFile` accept only these. */
+  /**
+   * True for a grid of cells, as saved from a spreadsheet. Uploads and `csvFile` accept only such formats.
+   */
   readonly isGrid?: boolean;
-  /** A file has several sheets, each of which is loaded by itself. */
+  /** True if a file can have several sheets, which are loaded separately. */
   readonly hasSheets?: boolean;
-  /** Records leave out the fields that have no value, so a column that a file lacks was not renamed. */
+  /** True if records omit empty fields, so that a missing column does not suggest a rename. */
   readonly isSparse?: boolean;
 };

@@ -21,7 +21,7 @@ const fixedWidth = (start: RegExp, label: string): FileFormat => ({
   takesLayout: true,
 });
 
-/** The first that matches a file is its format. Any other file is read as CSV. */
+/** The known formats in detection order: the first match wins. Any other file is read as CSV. */
 const formats: readonly FileFormat[] = [
   parquet,
   xlsx,
@@ -56,7 +56,9 @@ export const formatOf = (name: string, head: Buffer, among = formats): FileForma
 
 const gridOrRefused = formats.filter(({ open, isGrid }) => isGrid || !open);
 
-/** Opens a file in its `format`. Without one, it must be CSV or a workbook, whichever its content is. @throws FileError */
+/**
+ * Opens a file in its `format`. If none is given, the content must be CSV or a workbook. @throws FileError
+ */
 export const openRecords = async (
   source: Source & { readonly format?: FileFormat },
   options: RecordOptions,

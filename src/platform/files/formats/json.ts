@@ -79,7 +79,7 @@ async function* textsOf(
   yield [decoder.end(), true];
 }
 
-/** The path of the document's first array of objects that is not a known column. */
+/** Finds the path of the document's first array of objects that is not a known column. */
 const findRecords = async (
   source: Source,
   { encoding, knownHeader }: RecordOptions,
@@ -98,7 +98,7 @@ const findRecords = async (
   return found;
 };
 
-/** The elements of the array at `path` as rows; without a path, the document itself as one row. */
+/** Reads the elements of the array at `path` as rows. Without a path, the whole document is one row. */
 const openDocument = (
   source: Source,
   path: string | undefined,
@@ -158,7 +158,10 @@ const openJson = async (source: Source, options: RecordOptions): Promise<Records
     : openDocument(source, undefined, options);
 };
 
-/** An array of objects, a document that holds one, or JSON lines under another name. */
+/**
+ * The JSON format: an array of objects, a document that contains one, or JSON lines with another file
+ * extension.
+ */
 export const json: FileFormat = {
   label: 'a JSON file',
   matches: (file) => {

@@ -49,7 +49,9 @@ const openSheet = async (source: Source, options: RecordOptions): Promise<Record
   };
 };
 
-/** Other zip archives are unpacked before their files' formats are looked for. */
+/**
+ * The XLSX format. It matches any zip file, because other zip archives are unpacked before format detection.
+ */
 export const xlsx: FileFormat = {
   label: 'a workbook',
   extensions: ['xlsx'],

@@ -10,7 +10,7 @@ import type { Column } from '../tables/columns.ts';
 import type { Digits } from '../tables/profile.ts';
 import { ruleOf } from '../tables/values.ts';
 
-/** The digits that a number of this type always has room for. */
+/** Returns how many whole and fractional digits always fit in the column's type. */
 export const digitsOfType = ({ type }: Column): Digits => {
   const exact = decimalDigits(type);
   if (exact) return { whole: exact.precision - exact.scale, scale: exact.scale, minScale: 0 };
@@ -32,7 +32,7 @@ const numberPattern = ({ decimal }: Column, { whole, scale, minScale }: Digits):
   }
   const fraction =
     scale === 0 ? '' : String.raw`(?:${mark}\d{${Math.max(1, minScale)},${scale}})${minScale > 0 ? '' : '?'}`;
-  // Not a negative zero, whose sign a float would keep.
+  // Exclude negative zero, because a float would keep its sign.
   return `(?:-(?=[1-9]|0${mark}0*[1-9]))?(?:${wholes.join('|')})${fraction}`;
 };
 
@@ -48,7 +48,7 @@ const minute = String.raw`(?:[01]\d|2[0-3]):[0-5]\d`;
 const datePattern = ({ type, dateOrder, timeZone }: Column): string => {
   const days = (write: (day: string, month: string) => string): string =>
     `(?:${daysOfMonths.map(([day, month]) => write(day, month)).join('|')})`;
-  // Until the column has a zone, a time without an offset is news.
+  // Until the column has a time zone, a time without an offset must take the slow path, which detects it.
   const needsOffset = type === 'timestamptz' && timeZone === undefined;
   const optional = needsOffset ? '' : '?';
   const zone = type === 'timestamptz' ? plainOffset + optional : '';
@@ -63,17 +63,23 @@ const datePattern = ({ type, dateOrder, timeZone }: Column): string => {
 const trueWords = ['true', 'TRUE', 'True', 'VERDADEIRO'];
 const falseWords = ['false', 'FALSE', 'False', 'FALSO'];
 
-/** The plain values of a column that is not text. Numbers have at most these `digits`. Undefined if there are none. */
+/**
+ * Returns the pattern for the plain values of a non-text column, with numbers limited to `digits`, or
+ * undefined if no value can be plain.
+ */
 export const plainValue = (column: Column, digits: Digits): string | undefined => {
   if (column.type === 'boolean') return `(?:${[...trueWords, ...falseWords].join('|')})`;
   return isTemporal(column.type) ? datePattern(column) : numberPattern(column, digits);
 };
 
-/** The column's word for "no value". In a column of text it would be a value. */
+/**
+ * Returns the column's null marker, such as `NULL`. A text column has none, because the word is an ordinary
+ * value there.
+ */
 export const plainMissing = ({ type, missing }: Column): string | undefined =>
   type === 'string' || /\s/.test(missing ?? '') ? undefined : missing;
 
-/** How DuckDB reads a staged column that holds both plain cells and the values of the other rows. */
+/** How DuckDB reads a staged column that holds both copied plain cells and converted values. */
 export type StagedColumn = {
   /** The column's type in the `read_csv` call. */
   readonly type: string;
@@ -111,7 +117,7 @@ const hasFractions = ({ type }: Column): boolean => /^(decimal|float|double)/.te
 export const readsDecimalCommas = (columns: readonly Column[], separator: string): boolean =>
   separator !== ',' && columns.filter(hasFractions).every(({ decimal }) => decimal === ',');
 
-/** A column that holds only canonical text. */
+/** Describes how DuckDB reads a staged column that holds only canonical text. */
 export const canonicalColumn = (column: Column): StagedColumn => {
   const rule = ruleOf(column);
   return rule.zone

@@ -217,7 +217,10 @@ it.each(Object.entries(layouts))(
 );
 
 describe('a large file', () => {
-  /** Several batches of rows. The padding keeps their number, and so the time of the careful path, low. */
+  /**
+   * Writes a file of several batches. Padding keeps the row count low, so that the slow path finishes
+   * quickly.
+   */
   const large = (cell: (at: number) => string): Promise<DataFile> => {
     const rows = Array.from({ length: 2_000 }, (_, at) => `${at};${cell(at)};${'p'.repeat(1_200)}\n`);
     return fileOf(`id;x;pad\n${rows.join('')}`);

@@ -8,10 +8,10 @@ import type { Table } from '../tables/table.ts';
 import { totalLineStart } from '../tables/totals.ts';
 import { digitsOfType, plainMissing, plainValue } from './plain-cells.ts';
 
-/** A column, with what its plain cells may hold. `digits` can only narrow what its type allows. */
+/** A column and the digit limits of its plain cells. `digits` can only narrow what its type allows. */
 export type PlainColumn = { readonly column: Column; readonly digits?: Digits };
 
-/** The pattern of a wider table takes too long to compile. */
+/** The column limit of the fast path. The pattern of a wider table takes too long to compile. */
 const maxColumns = 500;
 
 /** Characters that end a line, or that the reader changes or rejects: NUL, combining accents and surrogates. */
@@ -19,7 +19,7 @@ const notPlain = String.raw`"\r\n\0\u0300-\u036f\ud800-\udfff`;
 
 const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** Whether a table can have plain lines. */
+/** Whether a table's dialect and width allow the fast path. */
 export const canScan = ({ scan, header }: Table): boolean =>
   scan !== undefined &&
   /^[,;|\t]$/.test(scan.dialect.separator) &&
@@ -58,7 +58,10 @@ const cellPattern = ({ column, digits }: PlainColumn, syntax: Syntax): string =>
   return syntax.hasQuotes ? `(?:${bare}|"${plain}")` : bare;
 };
 
-/** The source of a pattern for one plain line of a table for which `canScan` holds, with its line ending. */
+/**
+ * Builds the regular expression source for one plain line, including its line ending. The table must satisfy
+ * `canScan`.
+ */
 export const plainLine = ({ header, layout, scan }: Table, columns: readonly PlainColumn[]): string => {
   const { separator: character = '', quote, lineEnding = '\n' } = scan?.dialect ?? {};
   const separator = literal(character);

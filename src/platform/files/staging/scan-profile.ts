@@ -1,7 +1,8 @@
-// Decides the columns of a large CSV file without splitting every line. A line whose cells look like those already
-// seen cannot change a type, only the share of values that fit it. So the profile gets every other record, and enough
-// of the plain lines to keep that share meaningful. Where the share could decide a type, the caller profiles all rows.
-// The rows are staged in the same pass, for as long as the columns of the first batches hold.
+// Infers the columns of a large CSV file without splitting every line. A plain line, whose cells look like
+// those already seen, cannot change a type, only the share of values that fit it. So all non-plain records
+// are profiled, plus a sample of the plain lines that keeps that share meaningful. If the share could decide
+// a type, the caller profiles all rows. Rows are staged in the same pass, as long as the columns inferred
+// from the first batches stay valid.
 
 import { isTemporal } from '../../columns/rule.ts';
 import { FileError } from '../file-error.ts';
@@ -14,26 +15,29 @@ import { columnsOf, type TypedOptions } from '../tables/typed-table.ts';
 import { type PlainColumn, plainLine } from './plain-lines.ts';
 import { isSameReading, openStage, type Stage, type StagedRows, type StageOptions } from './stage.ts';
 
-/** The batches, of 256 kB each, whose rows are all profiled. */
+/** The number of initial batches, of 256 kB each, whose rows are all profiled. */
 const firstBatches = 4;
-/** One in so many plain lines is profiled, throughout the file. */
+/** One in this many plain lines is profiled, throughout the file. */
 const sampleEvery = 500;
-/** Values that fit for each that does not: twice as many as a column needs to keep its type. */
+/** Valid values to sample for each invalid one: twice as many as a column needs to keep its type. */
 const fitsPerMisfit = 40;
 
 const plainColumn = (column: Column, { digits, document }: Profile): PlainColumn => {
   const seen = digits[column.decimal ?? '.'];
-  // Until the decimal mark is known, any fraction is news.
+  // Until the decimal mark is known, every number with a fraction must be profiled.
   return { column: { ...column, document }, digits: column.decimal ? seen : { ...seen, scale: 0 } };
 };
 
-/** Dates and fractions: the values among which a few odd ones are errors. */
+/**
+ * Counts a column's dates and decimal numbers. In such columns, a few invalid values are errors and do not
+ * make the column text.
+ */
 const measures = ({ counts, digits, flags }: Profile): number =>
   counts.date + (!flags.code && digits['.'].scale + digits[','].scale > 0 ? counts.number : 0);
 
 const total = ({ counts }: Profile): number => counts.number + counts.date + counts.boolean + counts.text;
 
-/** How many more ordinary values a column needs to outweigh its odd ones. */
+/** Returns how many more valid values must be sampled to outweigh a column's invalid ones. */
 const shortfall = (profile: Profile): number => {
   const against = (counts: readonly number[]): number =>
     fitsPerMisfit * Math.min(...counts) - Math.max(...counts);
@@ -78,7 +82,7 @@ const openProfiler = (name: string, table: Table, dialect: CsvDialect, options: 
         if (isPlainLines(item)) addSample(item);
         else addRow(item);
     },
-    /** Undefined while a column is ambiguous: later rows may settle it. */
+    /** Infers the columns. Returns undefined while a column is ambiguous, since later rows may resolve it. */
     decide: (): Column[] | undefined => {
       try {
         return columnsOf(name, table, profiles, options);
@@ -127,7 +131,7 @@ export const scanProfile = async (
     if (staging && !(columns && isSameReading(staging.columns, columns))) staging = undefined;
     await staging?.stage.write(first?.flat() ?? batch);
     first = undefined;
-    // The stage knows only the words for "no value" that it was opened with.
+    // The stage recognises only the null markers that were known when it was opened.
     const known = staging?.columns;
     if (known) columns = columns?.map((column, at) => ({ ...column, missing: known[at]?.missing }));
     pattern = columns && profiler.assume(columns);

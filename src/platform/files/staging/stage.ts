@@ -41,7 +41,7 @@ const ownSyntax: Syntax = { separator: ',', lineEnding: '\n' };
 const field = (value: string | null): string =>
   value === null ? '' : /["\r\n,;|\t\ufeff]|^ /.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
 
-/** A temporary CSV file that DuckDB needs no guessing for. */
+/** Creates a temporary CSV file with a known dialect and types, so that DuckDB needs no auto-detection. */
 const openStagingFile = async (
   folder: string,
   columns: readonly (readonly [name: string, type: string])[],
@@ -50,7 +50,7 @@ const openStagingFile = async (
   const path = join(folder, `${randomUUID()}.csv`);
   const file = await open(path, 'wx', 0o600);
   let pending: string[] = [];
-  // Used again for each batch: see `blocksOf`.
+  // The buffer is reused for each batch; see `blocksOf` for the reason.
   let buffer = Buffer.alloc(0);
   let longest = 0;
   let isKept = false;
@@ -113,7 +113,7 @@ export const openStage = async (
   const syntax: Syntax = scan
     ? { ...scan.dialect, hasDecimalCommas: readsDecimalCommas(columns, scan.dialect.separator) }
     : ownSyntax;
-  // The line number also keeps a row of one null from being an empty line.
+  // The line number also prevents a row with a single null from being written as an empty line.
   const withLines = options.withLines || !scan;
   const staged = columns.map(
     (column): StagedColumn =>
@@ -158,7 +158,7 @@ export const openStage = async (
   };
 };
 
-/** Whether rows that were staged in one set of columns are those that the other would give. */
+/** Whether two column lists parse rows identically, so that rows staged with one are valid for the other. */
 export const isSameReading = (a: readonly Column[], b: readonly Column[]): boolean => {
   const readingOf = (columns: readonly Column[]): string => JSON.stringify(columns, readingKeys);
   return readingOf(a) === readingOf(b);

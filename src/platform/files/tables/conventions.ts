@@ -12,7 +12,7 @@ export const minFit = 0.95;
 export type Conventions = {
   readonly decimal?: DecimalMark;
   readonly dateOrder?: DateOrder;
-  /** They are those of the table's other columns. */
+  /** True if these conventions were inherited from the table's other columns. */
   readonly isInherited?: boolean;
 };
 
@@ -28,21 +28,22 @@ const provedChoices = <Choice extends string>(
   return choices.filter((_, at) => (totals[at] ?? 0) > (1 - minFit) * all);
 };
 
-/** What the rest of a file says about one convention. */
+/** Evidence from a file's other columns and separator for choosing a decimal mark or a date order. */
 export type Context<Choice extends string> = {
   readonly choices: readonly Choice[];
-  /** It decides only if it has one choice. */
+  /** The choices that the evidence supports. They are used only if there is exactly one. */
   readonly suggested: readonly Choice[];
-  /** A column proves another choice than it had in earlier files. */
+  /** True if some column's values show a different convention than that column had in earlier files. */
   readonly hasSwitched: boolean;
-  /** The file was saved in another way than earlier ones, so their conventions may not hold. */
+  /** True if the file was saved differently from earlier ones, so their conventions may not apply. */
   readonly isResaved: boolean;
   readonly advice: string;
 };
 
 /**
- * The convention of a column, and whether its own values prove it. No choice if they read the same in both.
- * @throws FileError if nothing settles it
+ * Chooses a column's convention, and reports whether its own values prove it. Returns no choice if both
+ * conventions give the same values.
+ * @throws FileError if the convention stays ambiguous
  */
 export const chooseConvention = <Choice extends string>(
   where: { name: string; title: string },
@@ -85,7 +86,10 @@ const contradicts = <Choice extends string>(
   return known !== undefined && proved.length === 1 && proved[0] !== known;
 };
 
-/** What a file's columns and its separator say about a column that is ambiguous by itself. */
+/**
+ * Collects evidence from a file's columns and separator for resolving an ambiguous decimal mark or date
+ * order.
+ */
 export const contextsOf = (
   columns: readonly ProfiledColumn[],
   file: { readonly separator?: string; readonly knownSeparator?: string; readonly decimal?: DecimalMark },

@@ -11,7 +11,7 @@ import { formatOf } from '../formats/formats.ts';
 import { openTable } from './table.ts';
 import { profileTable, rowReader, type TypedOptions } from './typed-table.ts';
 
-/** A file's rows in their types, with cells joined by a bar, and what the reader says about them. */
+/** Reads a file, and returns its header, its typed rows with cells joined by `|`, and the reader's notes. */
 const read = async (content: string | Buffer, options: TypedOptions = {}, name = 'input') => {
   const bytes = Buffer.from(content);
   const open = () =>

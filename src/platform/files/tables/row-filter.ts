@@ -40,7 +40,7 @@ const widthProblem = ({ header, offset, rawWidth, shortRows }: Layout, row: Row)
   };
 };
 
-/** The row with one cell per column, or with its problem. */
+/** Aligns a row to one cell per column, or attaches the problem that prevents this. */
 const fitted = (layout: Layout, row: Row): Row => {
   const { header, offset } = layout;
   const problem = row.problem ?? widthProblem(layout, row);
@@ -157,7 +157,7 @@ export const openRowFilter = (layout: Layout, options: LayoutOptions, lineSums?:
         totals?.confirm(checks);
       }
     },
-    /** Complete after `end`. */
+    /** Returns the skipped rows and the checks of totals. The result is complete only after `end`. */
     findings: (): { skipped: readonly Skipped[]; totals?: readonly TotalCheck[] } => {
       const checks = totals?.checks(previousLine) ?? [];
       return checks.length > 0 ? { skipped, totals: checks } : { skipped };

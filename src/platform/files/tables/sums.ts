@@ -35,7 +35,7 @@ const cellEnd = (text: string, from: number, terminator: number): number => {
 
 export const openSums = (width: number) => {
   const [sums, errors] = [new Float64Array(2 * width), new Float64Array(2 * width)];
-  /** By column: positive if more values prove a decimal comma than a point. */
+  /** A counter per column, positive if more values prove a decimal comma than a decimal point. */
   const commas = new Float64Array(width);
   let rows = 0;
 
@@ -46,7 +46,10 @@ export const openSums = (width: number) => {
     sums[at] = after;
   };
 
-  /** Adds digits with marks and a minus sign, without creating a string. False if the text is anything else. */
+  /**
+   * Adds a number made of digits, separators and a minus sign to the sums, without allocating a string.
+   * Returns false for any other text.
+   */
   const addDigits = (column: number, text: string, from: number, to: number): boolean => {
     const sign = text.charCodeAt(from) === minus ? -1 : 1;
     let [value, count, lastPoint, lastComma] = [0, 0, -1, -1];

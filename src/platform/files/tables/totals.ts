@@ -1,5 +1,5 @@
-// Tells total and subtotal rows from data by three kinds of evidence: a formula that adds the cells above, a label,
-// and arithmetic. Arithmetic alone drops only a row without a key.
+// Distinguishes total and subtotal rows from data by three kinds of evidence: a formula that adds the cells
+// above, a label, and arithmetic. Without a formula or label, a row is dropped only if it has no key.
 
 import { readDate } from '../../../shared/written/date.ts';
 import { isMissing } from '../../columns/read.ts';
@@ -17,7 +17,7 @@ export type TotalCheck = {
   readonly stated: string;
   readonly sum: string;
   readonly agrees: boolean;
-  /** The row was read as data, because too little suggests a total. */
+  /** True if the row was read as data, because the evidence for a total is too weak. */
   readonly isData?: true;
   /** Rows may be missing or counted twice, so a load stops. */
   readonly isUnexplained?: true;
@@ -38,17 +38,21 @@ const summaryLabel = new RegExp(`^${summaryWord}`, 'i');
 const meanLabel = /^(m[eé]dia|average|avg|mean|(ticket|valor|prazo) m[eé]dio)(?![a-zà-ú])/i;
 const countOfRows = /^\d+ \p{L}+$/u;
 
-/** The start of every CSV line that may be a total, as a regular expression. The fast path leaves such lines to this file. */
+/**
+ * Returns a regular expression for the start of any CSV line that may be a total. Such lines bypass the fast
+ * path.
+ */
 export const totalLineStart = ({ hasKeys }: Layout, separator: string): string =>
   String.raw`(?:"?[\d/.-]{8,10}"?${separator})?[${separator}"]*(?:[^\t,;|"\r\n]* )?(?i:${totalWord})|[${separator}"]*(?i:${summaryWord})${hasKeys ? `|(?:"")?${separator}` : ''}`;
 
 /**
- * `possible`: a name such as `Sul Total`, which may also be a company's. `mixed`: `Total` beside other text or after a
- * date, where it may also be a value. `keyless`: nothing but numbers.
+ * The kind of label that a possible total row has. `possible`: a name such as `Sul Total`, which may also be
+ * a company's. `mixed`: `Total` beside other text or after a date, so it may also be a value. `keyless`: the
+ * row has only numbers.
  */
 type Label = 'subtotal' | 'total' | 'possible' | 'mixed' | 'keyless';
 
-/** What a row's text says about it. `cells` are those of the table's columns. */
+/** Classifies a row's label as evidence of a total. `cells` must be aligned to the table's columns. */
 export const labelOf = (cells: readonly Cell[], { hasKeys, rawWidth }: Layout): Label | undefined => {
   const at = cells.findIndex((cell) => !isEmpty(cell));
   const label = cells[at];
@@ -73,7 +77,10 @@ export const labelOf = (cells: readonly Cell[], { hasKeys, rawWidth }: Layout): 
     : undefined;
 };
 
-/** Whether a row has only numbers beside a label such as `Média`. Unless it is below a total, that may be a category. */
+/**
+ * Whether a row has only numbers beside a label such as `Média`. Unless the row is below a total, the label
+ * may be a data category.
+ */
 export const isSummary = ({ cells, problem }: Row): boolean => {
   const [label, ...rest] = cells.filter((cell) => !isEmpty(cell));
   return (
@@ -104,8 +111,9 @@ const isLineCount = ({ stated }: TotalCheck, rows: number): boolean =>
 const isProof = ({ agrees, stated }: TotalCheck): boolean => agrees && Number(stated) !== 0;
 
 /**
- * Marks the checks of a total unless something shows that no row is missing: a formula, which proves the row a total
- * of the sheet itself; another column that adds up, as beside an average; or a difference that rounding explains.
+ * Marks a total's mismatches as unexplained, unless there is evidence that no row is missing: the total is a
+ * formula over the sheet itself, another column adds up (as beside an average), or rounding explains the
+ * difference.
  */
 const withUnexplained = (checks: readonly TotalCheck[], row: Row, rows: number): readonly TotalCheck[] =>
   row.sumsAbove ||
@@ -115,13 +123,16 @@ const withUnexplained = (checks: readonly TotalCheck[], row: Row, rows: number):
         check.agrees || isLineCount(check, rows) ? check : { ...check, isUnexplained: true },
       );
 
-/** A row that has only lost its key is seldom as large as half of all the others. */
+/**
+ * Whether a value is at least half the sum of the rows above, which is rare for a data row that merely lacks
+ * its key.
+ */
 const isLarge = ({ stated, sum }: TotalCheck): boolean =>
   Number(sum) !== 0 && 2 * Math.abs(Number(stated)) >= Math.abs(Number(sum));
 
 const asQuestion = (check: TotalCheck): TotalCheck => ({ ...check, isData: true, isUnexplained: true });
 
-/** The numbers of a row, each compared with the nearest of the sums from one of `starts` to `now`. */
+/** Compares each number of a row with the closest of the column's sums from one of `starts` to `now`. */
 const compare = (
   { header }: Layout,
   markOf: (column: number) => number | undefined,
@@ -145,20 +156,26 @@ const compare = (
     const distance = (way: (typeof ways)[number]): number => Math.abs(Number(way.stated) - way.sum);
     const { stated, sum } = ways.reduce((best, way) => (distance(way) < distance(best) ? way : best));
     const agrees = isClose(stated, sum);
-    // The number of rows is not a sum.
+    // Ignore a number that is the row count rather than a sum.
     if (!agrees && starts.some(({ rows }) => stated === String(now.rows - rows))) return [];
     const name = title || `column_${column + 1}`;
     return [{ line, column: name, stated, sum: sum.toFixed(placesOf(stated)), agrees }];
   });
 };
 
-/** A total may cover all rows, or those since one of so many earlier totals. */
+/**
+ * The number of earlier totals to remember. A total may cover all rows, or only those since one of these
+ * totals.
+ */
 const maxGroups = 100;
 const maxReported = 10;
-/** More rows than this below a total are another part of the table. */
+/** If more rows than this follow a total, they are treated as another section of the table. */
 const maxSummaryRows = 3;
 
-/** `closing`: a total if no data follows it. `doubtful`: data, though its label has a word for total. */
+/**
+ * The classification of a possible total row. `closing` is a total if no data follows it, and `doubtful` is
+ * kept as data although it resembles a total.
+ */
 export type Verdict = {
   readonly kind: 'total' | 'closing' | 'doubtful';
   readonly checks: readonly TotalCheck[];
@@ -170,7 +187,10 @@ const report = (doubted: TotalCheck[], checks: readonly TotalCheck[]): void => {
       doubted.push(check);
 };
 
-/** Compares a first row with the label of a total with the rows below it. Unless it was skipped, it is in `sums`. */
+/**
+ * Checks a first row that is labelled as a total against the rows below it. `sums` includes that row unless
+ * it was skipped.
+ */
 const openingChecks = (
   layout: Layout,
   sums: Sums,
@@ -184,7 +204,10 @@ const openingChecks = (
   return now.rows < 3 ? [] : checks.filter(isProof).map(asQuestion);
 };
 
-/** The verdict on a row that the evidence leaves open. If it is the last and `isLikely` a total, that is a question. */
+/**
+ * Returns the verdict for a row with inconclusive evidence. If `isLikely` is set and the row is the last, the
+ * load stops for the user to decide.
+ */
 const openVerdict = (checks: readonly TotalCheck[], isLikely: boolean): Verdict => ({
   kind: 'doubtful',
   checks: isLikely ? checks.map(asQuestion) : checks,
@@ -203,8 +226,8 @@ const meanVerdict = (layout: Layout, sums: Sums, row: Row, skipTotals: boolean):
 };
 
 /**
- * Judges the rows of one table, in order. Every data row must be added to `sums`. With `skipTotals`, a row that would
- * be a question is a total.
+ * Classifies the rows of one table as totals or data, in order. Every data row must be added to `sums`. With
+ * `skipTotals`, an ambiguous row counts as a total instead of stopping the load.
  */
 export const openTotals = (layout: Layout, skipTotals = false) => {
   const sums = openSums(layout.header.length);
@@ -212,11 +235,11 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
   const groups: SumsAt[] = [];
   let agreeing: readonly TotalCheck[] = [];
   const doubted: TotalCheck[] = [];
-  /** A first row with the label of a total. It may add up the rows below it. */
+  /** The first row, if it is labelled as a total. It may be the sum of the rows below it. */
   let opening: Row | undefined;
   /** The number of rows, from the first, that a total has confirmed. */
   let provedRows: number | undefined;
-  /** The last total is labelled as that of the whole table, and adds up. */
+  /** True if the last total is labelled as the grand total and matches the sum of all rows. */
   let isClosed = false;
   let hasKeylessData = false;
 
@@ -254,7 +277,9 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
 
   return {
     sums,
-    /** Undefined for an ordinary data row. The row has the table's columns. */
+    /**
+     * Classifies a row that is aligned to the table's columns. Returns undefined for an ordinary data row.
+     */
     judge,
     /** Reports the checks of a row that was left out as a total. */
     confirm: (checks: readonly TotalCheck[]): void => {
@@ -273,10 +298,13 @@ export const openTotals = (layout: Layout, skipTotals = false) => {
           return check.agrees || check.line === opening?.line ? [] : [{ ...check, isData: true }];
         }),
       ),
-    /** The last total that agrees, and the first few that are in doubt. `lastLine` is that of the last data row. */
+    /**
+     * Returns the checks of the last matching total and of the first few doubtful ones. `lastLine` is the
+     * line of the last data row.
+     */
     checks: (lastLine: number): TotalCheck[] => {
       const rowsBelow = sums.now().rows - (provedRows ?? -Infinity);
-      // Beside a total of all rows that agrees, the others cover a part, such as the credits.
+      // If the grand total matches, other totals are assumed to cover a subset, such as the credits.
       const others = rowsBelow === 0 ? doubted.map(({ isUnexplained: _, ...check }) => check) : doubted;
       const mayBeSummary = isClosed && rowsBelow > 0 && rowsBelow <= maxSummaryRows;
       const last = agreeing.map(

@@ -2,7 +2,7 @@ import type { DecimalMark } from '../../../shared/written/number.ts';
 import { type ColumnType, decimalDigits, isTemporal } from '../../columns/rule.ts';
 import type { Profile } from './profile.ts';
 
-/** More decimals than these are the noise of a float, not part of an amount. */
+/** Decimals beyond this many are floating-point noise, not part of an amount. */
 export const maxScale = 10;
 /** The significant digits that a 32-bit float always keeps. */
 const floatDigits = 6;
@@ -24,7 +24,10 @@ const widerNumber = (type: ColumnType, { digits, flags }: Profile, mark: Decimal
   return whole > 19 ? 'string' : whole > 9 ? 'long' : type;
 };
 
-/** The type that holds both the values of a column of this type and those of a profile. Words do not widen a column. */
+/**
+ * Returns a type that holds both the values of `type` and the profiled values. Non-numeric words do not widen
+ * a column.
+ */
 export const widerType = (type: ColumnType, profile: Profile, mark: DecimalMark = '.'): ColumnType => {
   if (!isTemporal(type)) return widerNumber(type, profile, mark);
   if (profile.flags.zone) return 'timestamptz';

@@ -17,7 +17,10 @@ export type MergedRange = {
 
 const maxRanges = 500_000;
 
-/** Searching the bytes costs a fraction of parsing them. A part in UTF-16 has NUL bytes, and is parsed. */
+/**
+ * Searches a sheet's raw bytes for merged ranges, which is much cheaper than parsing. UTF-16 parts,
+ * recognised by NUL bytes, always return true.
+ */
 const mayHaveRanges = async ({ part }: Sheet): Promise<boolean> => {
   let tail: Buffer = Buffer.alloc(0);
   for await (const chunk of part.chunks()) {
@@ -28,7 +31,10 @@ const mayHaveRanges = async ({ part }: Sheet): Promise<boolean> => {
   return false;
 };
 
-/** A sheet's merged ranges, from the top. They follow the cells in the file, so this is a pass of its own. @throws FileError */
+/**
+ * Reads a sheet's merged ranges, sorted from the top. They follow the cells in the file, so this needs a
+ * separate pass. @throws FileError
+ */
 export const readMergedRanges = async (name: string, sheet: Sheet): Promise<MergedRange[]> => {
   const ranges: MergedRange[] = [];
   if (!(await mayHaveRanges(sheet))) return ranges;
@@ -48,8 +54,8 @@ export const readMergedRanges = async (name: string, sheet: Sheet): Promise<Merg
 };
 
 /**
- * Gives each row of a merged range the range's value, in its first column. Values that the range covers are dropped,
- * since nobody sees them. A row without a value of its own stays out.
+ * Copies a merged range's value into the range's first column in each row. Values hidden under the range are
+ * dropped. No row is created for a line that has no values of its own.
  */
 const openFiller = (
   ranges: readonly MergedRange[],

@@ -10,12 +10,15 @@ type Character = ReturnType<PDFPage['extractText']>['lines'][number]['spans'][nu
 
 /** A signature stamp takes 2 to 6% of an A4 page. */
 const maxShareOfPage = 0.15;
-/** For all signatures of a page together. */
+/** The share of a page that all of its signatures together may cover. */
 const maxShareOfAll = 0.5;
 const flags = { noZoom: 8, noRotate: 16 };
-/** In points. A larger outline is a frame or a decoration, not a letter. */
+/** Maximum size of a letter, in points. A larger outline is a frame or a decoration. */
 const maxLetterSize = 72;
-/** Strokes and dots of at most `size` points form letters or a bar code if there are more than this, in more rows. */
+/**
+ * Strokes and dots of at most `size` points count as letters or a bar code if there are more than `count` of
+ * them in more than `rows` rows.
+ */
 const specks = { size: 12, count: 12, rows: 4 };
 
 const boxOf = ({ list }: Revision, owner: PdfObject | undefined, key: string): Box => {
@@ -44,7 +47,7 @@ const glyphOf = ({ bbox: { x, y, width, height } }: Character): Box => ({
   top: y + height * 0.8,
 });
 
-/** The characters without spaces and lines to sign on. */
+/** Filters out whitespace and the characters that form signature lines. */
 const printedOf = (characters: readonly Character[]): Character[] => {
   const isRule = (index: number): boolean =>
     [-2, -1, 0].some((shift) =>
@@ -56,8 +59,9 @@ const printedOf = (characters: readonly Character[]): Character[] => {
 const sizeOf = ({ left, bottom, right, top }: Box): number => Math.max(right - left, top - bottom);
 
 /**
- * What an area of a page may show besides the characters that were located, or undefined if it is known to be free.
- * The library omits text whose font, encoding or widths it lacks, so a run with too few located characters is unknown.
+ * Describes the content in an area of a page other than the located characters, or returns undefined if the
+ * area is blank. The library omits text whose font, encoding or widths it lacks, so a text run with too few
+ * located characters counts as unreadable text.
  */
 const contentAt = (
   revision: Revision,
@@ -106,10 +110,10 @@ const covered = (what: string, page: PDFPage): Refusal =>
   new Refusal('covered', `The appearance of a later signature ${what} page ${page.index + 1}.`);
 
 /**
- * Checks that a new signature appearance hides nothing of a page as it was before. Readers clip an appearance to its
- * widget's rectangle, so that is what is compared.
- * @param widgets those that one update shows on this page
- * @param isPrepared whether they were in place before, as an empty field
+ * Checks that a new signature appearance hides nothing on the earlier page. PDF readers clip an appearance to
+ * its widget's rectangle, so the check uses that rectangle.
+ * @param widgets the widgets that one update shows on this page
+ * @param isPrepared whether the widgets already existed as an empty field
  * @throws Refusal
  */
 export const checkAppearance = (

@@ -24,7 +24,9 @@ type Walk = {
 const changed = (what: string): Refusal => new Refusal('changed_after', `A later revision ${what}.`);
 const contentChanged = (): Refusal => changed("changes the document's content, annotations or form");
 
-/** A new signature field may have no other entries; in particular no actions and no optional content. */
+/**
+ * The entries allowed in a new signature field. In particular, actions and optional content are not allowed.
+ */
 const fieldKeys = new Set(
   'Type Subtype FT T TU TM V Ff Lock SV Parent Kids Rect F P AP AS MK DA DR Q BS Border H C M NM Contents StructParent'.split(
     ' ',
@@ -61,7 +63,10 @@ const compareGrown = (walk: Walk, before: Value, after: Value, key: string): voi
   compareLists(walk, membersOf(walk.earlier, before), kept);
 };
 
-/** The library ignores generations; other readers take a reference to an outdated one for `null`. */
+/**
+ * Resolves a reference, but treats one to an outdated generation as `null`, as other readers do. The library
+ * ignores generations.
+ */
 const resolved = (walk: Walk, revision: Revision, value: Value): Value => {
   const generation =
     revision === walk.later && value instanceof PdfRef ? walk.generations.get(value.objectNumber) : undefined;
@@ -70,7 +75,10 @@ const resolved = (walk: Walk, revision: Revision, value: Value): Value => {
     : revision.resolve(value);
 };
 
-/** Default resources may grow, but not by a name that existing text asks for: that would restyle the text. */
+/**
+ * Compares the form's default resources. New ones are allowed unless existing text refers to their name,
+ * since they would restyle that text.
+ */
 const compareResources = (walk: Walk, oldForm: Value, newForm: Value): void => {
   const { earlier, later } = walk;
   const [before, after] = [earlier.get(oldForm, 'DR'), later.get(newForm, 'DR')];
@@ -96,7 +104,10 @@ const compareForms = (walk: Walk, before: Value, after: Value): void => {
   compareResources(walk, before, after);
 };
 
-/** Exceptions belong to an entry of a dictionary, not to the object in it, which something else may refer to as well. */
+/**
+ * Compares two dictionaries. Allowed changes are tied to a dictionary entry, not to the object in it, because
+ * other entries may refer to the same object.
+ */
 const compareDictionaries = (walk: Walk, before: PdfDict, after: PdfDict): void => {
   const { earlier, later } = walk;
   const page = walk.pages.get(before);

@@ -5,7 +5,10 @@ import { nameOf, numberOf, type Revision } from './revision.ts';
 // The comparison of revisions sees what the library resolves. Other readers check object numbers, or ignore the table
 // and scan the file. An update is accepted only if all these ways lead to the same objects.
 
-/** As in a cross-reference stream: 0 is free; 1 has an offset and a generation; 2 has a stream and an index. */
+/**
+ * A cross-reference entry, typed as in a cross-reference stream: 0 is free, 1 has an offset and a generation,
+ * and 2 has a stream and an index.
+ */
 type Entry = readonly [type: number, place: number, detail: number];
 
 const ambiguous = (): Refusal =>

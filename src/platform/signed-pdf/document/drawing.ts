@@ -15,7 +15,7 @@ export type Mark = { readonly box: Box } & (
   | { readonly kind: 'unknown' }
 );
 
-/** The part of the graphics state that places things. */
+/** The part of the graphics state that determines positions. */
 type State = {
   matrix: Matrix;
   font: PdfObject | undefined;
@@ -48,7 +48,7 @@ const matrixOf = (numbers: number[]): Matrix =>
 const resourceOf = ({ revision: { get }, resources }: Pen, kind: string, name = '') =>
   get(get(resources, kind), name);
 
-/** Marks the space that a run of text takes at most, with one em for each character. */
+/** Ends a text run and records its largest possible bounding box, assuming one em per character. */
 const endRun = (pen: Pen): void => {
   const { characters, gaps, size, hasFont } = pen.run;
   if (characters === 0) return;

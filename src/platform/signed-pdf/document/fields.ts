@@ -5,7 +5,7 @@ import { nameOf, numberOf, type Revision, textOf } from './revision.ts';
 
 /** A terminal field of the form (ISO 32000-1, 12.7.3). */
 export type Field = {
-  /** Fully qualified. */
+  /** The fully qualified field name. */
   readonly name: string;
   readonly isSignature: boolean;
   readonly value: PdfObject | undefined;
@@ -39,14 +39,14 @@ export type SignatureField = {
   readonly isTimestamp: boolean;
   readonly contents: Uint8Array;
   readonly byteRange: readonly number[];
-  /** Where the signed bytes end. */
+  /** The offset at which the signed bytes end. */
   readonly end: number;
   readonly claimedAt: Date | undefined;
   /** Whether the signer forbade a later signature in a field, by DocMDP level 1 or by a lock. */
   readonly forbids: (field: string) => boolean;
 };
 
-/** A PDF date (ISO 32000-1, 7.9.4). Without a zone it names no instant. */
+/** Parses a PDF date (ISO 32000-1, 7.9.4). Returns undefined if it has no time zone. */
 const dateOf = (text = ''): Date | undefined => {
   const parts = /^(?:D:)?(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)?(?:Z|([+-]\d\d)'?(\d\d)?)/.exec(text);
   if (!parts) return undefined;
@@ -88,7 +88,10 @@ export const signatureOf = (revision: Revision, field: Field): SignatureField =>
   };
 };
 
-/** The signatures and document timestamps of the form, oldest first. One that no field holds is not shown by readers. */
+/**
+ * Returns the form's signatures and document timestamps, oldest first. Signatures outside a field are
+ * ignored, since PDF readers do not show them.
+ */
 export const signaturesOf = (revision: Revision): SignatureField[] => {
   const signed = fieldsOf(revision).filter(({ isSignature, value }) => isSignature && value);
   if (signed.length > pdfLimits.signatures)

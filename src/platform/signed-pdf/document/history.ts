@@ -8,11 +8,11 @@ import { type SignatureField, signatureOf } from './fields.ts';
 import { loadRevision, type Revision } from './revision.ts';
 import { resetDecodingBudget } from './stream-decoding.ts';
 
-/** One incremental update. It follows everything that ends before `end`. */
+/** One incremental update. It comes after every signature whose signed bytes end before `end`. */
 export type Update = {
   /** The offset after its `%%EOF`. */
   readonly end: number;
-  /** Why it is more than signatures and validation data. */
+  /** Set if the update changes anything other than signatures and validation data. */
   readonly refusal?: Refusal;
   /** The signature fields that it adds or signs. */
   readonly fields: readonly {
@@ -50,9 +50,9 @@ const endsAfter = (file: Buffer, start: number): number[] => {
 };
 
 /**
- * Judges each update after the offset `start` against the revision before it, so that a change is found even if a
- * later update undoes it. `signatures` are those of the whole file.
- * @throws Refusal if there are too many
+ * Compares each update after the offset `start` with the revision before it, so that a change is found even
+ * if a later update undoes it. `signatures` lists the signatures of the whole file.
+ * @throws Refusal if there are too many updates
  */
 export const updatesAfter = async (
   whole: Buffer,

@@ -4,15 +4,24 @@ import jpeg from 'jpeg-js';
 import { type Box, transformed } from './box.ts';
 import { nameOf, numberOf, type Revision } from './revision.ts';
 
-/** Of 255. Paper grain, JPEG noise and a pale watermark differ by less, and print by more. */
+/**
+ * The largest contrast, out of 255, that counts as blank. Paper grain, JPEG noise and pale watermarks are
+ * below it, and print is above it.
+ */
 const maxContrast = 48;
 const jpegLimits = { maxResolutionInMP: 40, maxMemoryUsageInMB: 384 };
 
 type Samples = { width: number; height: number; channels: number; bits: number; data: Uint8Array };
-/** `isTonal`: close samples are close colours, unlike the indexes of a palette. */
+/**
+ * A decoded image. `isTonal` means that similar sample values are similar colours, which is not true of
+ * palette indexes.
+ */
 type Raster = Samples & { isTonal: boolean };
 
-/** Each signature on a page asks for the same image, and decoding it can take seconds. */
+/**
+ * Caches the last decoded JPEG, because each signature on a page needs the same image and decoding can take
+ * seconds.
+ */
 let lastJpeg: { sha256: string; samples: WeakRef<Samples> } | undefined;
 
 const decodeJpeg = (bytes: Uint8Array): Samples => {

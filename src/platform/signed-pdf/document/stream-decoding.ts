@@ -44,7 +44,7 @@ const wideFields = (stream: PdfStream): number[] | undefined => {
     : undefined;
 };
 
-/** The entries without the leading zeros of their wide fields. */
+/** Strips the leading zero bytes from the wide fields of cross-reference entries. */
 const narrowed = (entries: Uint8Array, widths: readonly number[]): Uint8Array => {
   const isKept = widths.flatMap((width) => Array.from({ length: width }, (_, at) => at >= width - maxWidth));
   return entries.filter((byte, at) => {

@@ -11,7 +11,7 @@ const digests: Readonly<Record<string, string>> = {
   '2.16.840.1.101.3.4.2.8': 'sha3-256',
   '2.16.840.1.101.3.4.2.9': 'sha3-384',
   '2.16.840.1.101.3.4.2.10': 'sha3-512',
-  // With Ed448, 512 bits long (RFC 8419).
+  // SHAKE256 is used with Ed448, with an output of 512 bits (RFC 8419).
   '2.16.840.1.101.3.4.2.12': 'shake256',
   '2.16.840.1.101.3.4.2.18': 'shake256',
 };

@@ -42,7 +42,10 @@ const extentAt = (der: Buffer, at: number): { start: number; end: number } => {
   return { start, end };
 };
 
-/** The encoded members of a DER sequence, unparsed: a CRL can have too many entries to build a tree of. */
+/**
+ * Yields the members of a DER sequence without parsing them, because a CRL can be too large to parse into a
+ * tree.
+ */
 export function* membersOf(der: Buffer): Generator<Buffer> {
   const { start, end } = extentAt(der, 0);
   for (let at = start; at < end; ) {

@@ -100,7 +100,10 @@ export const addressesOfPoint = (point: AsnType | undefined): string[] =>
 export const crlAddressesOf = (certificate: Certificate): string[] =>
   childrenOf(extensionOf(certificate, extensionIds.distributionPoints)).flatMap(addressesOfPoint);
 
-/** Undefined if the issuer's key did not make the signature, or the algorithm is not supported. */
+/**
+ * Verifies a signature with the issuer's key. Returns undefined if it does not match, or the algorithm is not
+ * supported.
+ */
 export const signedBy = (
   signed: Signed,
   issuer: Certificate,

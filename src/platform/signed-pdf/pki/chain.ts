@@ -12,7 +12,7 @@ import {
 } from './certificate.ts';
 import { type Crl, revocationOf } from './crl.ts';
 
-/** What certificates are validated against. */
+/** The trust anchors, certificates, CRLs and settings for validating certificates. */
 export type Validation = {
   /** The SHA-256 of each trust anchor. */
   readonly anchors: ReadonlySet<string>;
@@ -23,7 +23,7 @@ export type Validation = {
   readonly embeddedCrls: ReadonlySet<Crl>;
   readonly now: Date;
   readonly requireRevocation: boolean;
-  /** Collects where missing CRLs are published. Only certificates that chain to an anchor contribute. */
+  /** Collects the URLs of missing CRLs. Only certificates that chain to an anchor contribute. */
   readonly wantedCrls: Set<string>;
 };
 
@@ -37,7 +37,10 @@ export class Revoked extends Refusal {
   }
 }
 
-/** Certificates in a file can be made to issue each other in very many ways. */
+/**
+ * Bounds the chain search, because crafted certificates that issue each other can form a huge number of
+ * chains.
+ */
 const maxIssuersTried = 200;
 
 /** Each chain of signatures from a certificate to an anchor, with the anchor last. */
@@ -86,7 +89,10 @@ const checkConstraints = (chain: readonly Certificate[]): void => {
   }
 };
 
-/** `proven`: a trusted timestamp shows that the signature existed by then. `claimed` can only count against it. */
+/**
+ * The time of a signature. `proven` comes from a trusted timestamp. `claimed` comes from the signer, and is
+ * used only to reject a signature.
+ */
 export type SigningTime = { readonly proven: Date | undefined; readonly claimed?: Date | undefined };
 
 const checkChain = (chain: readonly Certificate[], time: SigningTime, validation: Validation): string[] => {

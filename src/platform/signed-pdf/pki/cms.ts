@@ -94,7 +94,7 @@ const isBound = ({ signer }: Cms, { der }: Certificate): boolean =>
     return digestOf(id === cmsIds.signingCertificate ? 'sha1' : 'sha256', [der]).equals(contentsOf(first));
   });
 
-/** The certificate that the signature names, from its own or from `others`. @throws Refusal */
+/** Finds the signer's certificate among those embedded in the signature and `others`. @throws Refusal */
 export const signerOf = (cms: Cms, others: readonly Certificate[] = []): Certificate => {
   const { sid } = cms.signer;
   const named = [...cms.certificates, ...others].filter((certificate) => {
@@ -112,8 +112,9 @@ export const signerOf = (cms: Cms, others: readonly Certificate[] = []): Certifi
 };
 
 /**
- * Verifies that the certificate's key signed the content. Whether the certificate is trusted is the caller's question.
- * @returns the weak digest or key that the signature rests on, if any
+ * Verifies that the certificate's key signed the content. The caller must check whether the certificate is
+ * trusted.
+ * @returns the weak digest or key that the signature relies on, if any
  * @throws Refusal
  */
 export const verifyCms = (

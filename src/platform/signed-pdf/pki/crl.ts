@@ -92,7 +92,8 @@ const isComplete = ({ extensions, thisUpdate }: Crl, certificate: Certificate): 
   )
     return false;
   const scope = extensionIn(extensions, ids.scope);
-  // The tags of: only CAs or only end entities, only some reasons, indirect, only attribute certificates.
+  // Scope tags that make a list incomplete for this certificate: only CAs or only end entities, only some
+  // reasons, indirect, and only attribute certificates.
   const excluding = [pathLengthOf(certificate) === undefined ? 2 : 1, 3, 4, 5];
   if (excluding.some((tag) => taggedChild(scope, tag))) return false;
   const own = crlAddressesOf(certificate);
@@ -105,7 +106,10 @@ export type Revocation = {
   readonly evidence: Crl | undefined;
 };
 
-/** What the issuer's own lists say of a certificate. An outdated or partial list can revoke it, but cannot clear it. */
+/**
+ * Checks a certificate against its issuer's CRLs. An outdated or partial list can show that it is revoked,
+ * but not that it is valid.
+ */
 export const revocationOf = (
   certificate: Certificate,
   issuer: Certificate,

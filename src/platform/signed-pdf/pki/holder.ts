@@ -7,7 +7,7 @@ import { type Certificate, commonName, extensionIds, extensionOf, subjectAttribu
 // ICP-Brasil's certificate profiles: DOC-ICP-04, and Resolution 211/2024 for the subject's serial number and seals.
 const personData = '2.16.76.1.3.1';
 const companyNumber = '2.16.76.1.3.3';
-/** The company's name, and the person responsible for its certificate. */
+/** The object identifiers of the company's name and of the person responsible for its certificate. */
 const otherCompanyData = ['2.16.76.1.3.2', '2.16.76.1.3.4', '2.16.76.1.3.8'];
 const sealPolicy = /^2\.16\.76\.1\.2\.20[12](\.|$)/;
 
@@ -21,11 +21,14 @@ const entriesOf = (certificate: Certificate, extension: string) =>
 const only = (values: readonly string[]): string | null =>
   new Set(values).size === 1 ? (values[0] ?? null) : null;
 
-/** Who holds a certificate. Any sign of a company rules out a person, and a CPF is never taken from the name. */
+/**
+ * Identifies a certificate's holder. Any company attribute rules out a person, and a CPF is never taken from
+ * the name.
+ */
 export const holderOf = (certificate: Certificate): Holder => {
   const { subject } = certificate.fields;
   const others = entriesOf(certificate, extensionIds.alternativeNames);
-  // Authorities use any string type. Dropping zero bytes also reads the wide ones.
+  // Authorities use various ASN.1 string types. Dropping zero bytes also decodes the wide-character ones.
   const texts = (wanted: string): string[] =>
     others
       .filter(({ id }) => id === wanted)

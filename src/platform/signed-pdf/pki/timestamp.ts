@@ -33,7 +33,10 @@ export const verifyTimestamp = (
   return { info, authority, weakness: weakness ?? weaknessOfDigest(digest) };
 };
 
-/** Checks what a timestamp must meet whoever is trusted. @throws Refusal */
+/**
+ * Checks the requirements of a timestamp that do not depend on the trust store: algorithm, key usage and
+ * time. @throws Refusal
+ */
 export const checkTimestamp = ({ info: { genTime }, authority, weakness }: Timestamp, now: Date): void => {
   if (weakness) throw new Refusal('weak_algorithm', `It uses ${weakness}.`);
   if (!purposesOf(authority)?.includes(timeStamping) || !allowsUsage(authority, keyUsages.signing))

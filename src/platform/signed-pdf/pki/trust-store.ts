@@ -23,7 +23,7 @@ type Found = {
 
 const refused = (problem: string): ExpectedError => new ExpectedError(`SIGNATURE_TRUST: ${problem}`);
 
-/** PowerShell writes UTF-16. */
+/** Decodes text as UTF-8, or as UTF-16 if it has that byte order mark, as files from PowerShell do. */
 const textOf = (bytes: Buffer): string => {
   const encodings: Record<string, string> = { fffe: 'utf-16le', feff: 'utf-16be' };
   return new TextDecoder(encodings[bytes.toString('hex', 0, 2)]).decode(bytes);
@@ -57,7 +57,10 @@ const collect = async (found: Found, chunks: AsyncIterable<Buffer>): Promise<Buf
   return Buffer.concat(parts);
 };
 
-/** Runs a step for one entry. Only an exceeded limit ends the reading of the others. */
+/**
+ * Runs a step for one entry, and records a failure as skipped. Only an exceeded limit stops the remaining
+ * entries from being read.
+ */
 const orSkip = (found: Found, name: string, step: () => Promise<void>): Promise<void> =>
   step().catch((error: unknown) => {
     if (found.files > limits.files || found.bytes > limits.bytes) throw error;

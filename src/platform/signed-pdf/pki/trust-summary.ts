@@ -12,7 +12,7 @@ export type TrustSummary = {
   readonly unchained: number;
   /** CAs, roots included, that have no current CRL in the store. */
   readonly withoutCrl: number;
-  /** Whether some CA with no other below it has a chain in which every CA has a current CRL. */
+  /** Whether at least one lowest-level CA has a chain in which every CA has a current CRL. */
   readonly hasClearedChain: boolean;
 };
 
