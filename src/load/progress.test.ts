@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { progressText } from './commands/summary-text.ts';
 import { openSteps } from './progress.ts';
 
-it('shows whole figures that only rise within a step, and none for a step of many statements', () => {
+it('load progress shows whole numbers that only rise within a step, and no percentage for a multi-statement step', () => {
   const lines: string[] = [];
   const { step, onPercent } = openSteps((name, progress) => lines.push(progressText(name, progress, false)));
   for (const done of [1_000, 2_000, 500, 3_000]) step('inspecting', { done, unit: 'rows' });

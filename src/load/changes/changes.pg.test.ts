@@ -28,8 +28,8 @@ const parquetOf = async (query: string, options = ''): Promise<string> => {
   return path;
 };
 
-describe('widening', () => {
-  it('keeps leading zeros, also in a key and from Parquet', async () => {
+describe('column type widening', () => {
+  it('widens a column to text to keep leading zeros, also in a key and from Parquet', async () => {
     await put('w.zeros', 'contrato;agencia;nome\n123;1234;Ana\n456;1;Bia\n', '--key', 'contrato');
     await put('w.zeros', 'contrato;agencia;nota\n0123;7;x\n456;2;y\n', '--key', 'contrato', '--evolve');
     await t.load(await parquetOf("SELECT '9' AS contrato, '0042' AS agencia"), 'w.zeros');
@@ -41,7 +41,7 @@ describe('widening', () => {
     ]);
   });
 
-  it('gives an empty column its first type, cents to whole numbers and a time to dates', async () => {
+  it('a later load types an empty column, widens integers to decimals and widens dates to timestamps', async () => {
     const first = await put('w.grown', 'id;juros;quando;pago;em\n1;0;15/03/2026;;NULL\n');
     const second = await put(
       'w.grown',
@@ -66,12 +66,12 @@ describe('widening', () => {
     expect(await all('w.grown')).toEqual(before);
   });
 
-  it('says how many rows go if the table has a key twice', async () => {
+  it('an upsert reports how many rows it removes if the table has duplicate keys', async () => {
     await put('w.twice', 'id;n\n1;1\n1;2\n');
     expect((await put('w.twice', 'id;n\n1;3,50\n', '--key', 'id')).notices.join()).toContain('so 1 are gone');
   });
 
-  it('does not widen a stated type', async () => {
+  it('a load does not widen a type that was set with --type', async () => {
     await put('w.stated', 'id;n\n1;1\n', '--type', 'n=long');
     expect(await put('w.stated', 'id;n\n2;007\n3;1,5\n')).toMatchObject({ rows: 1, quarantined: 1 });
     expect(await all('w.stated')).toEqual([
@@ -80,7 +80,7 @@ describe('widening', () => {
     ]);
   });
 
-  it('changes a table from before recipes only with --evolve', async () => {
+  it('a table without a stored recipe changes its types only with --evolve', async () => {
     await put('w.old', 'id;n\n1;1\n');
     const { lake, close } = await openConfiguredLake({
       config: parseConfig({ LASTRO_HOME: t.home }),
@@ -120,8 +120,8 @@ describe('widening', () => {
   });
 });
 
-describe('rolling back', () => {
-  it('removes the rows of a load that were compacted or rewritten with others', async () => {
+describe('load rollback', () => {
+  it("a rollback removes a load's rows even after they were compacted or rewritten with other rows", async () => {
     const first = await put('u.mixed', 'id;n\n1;1\n9;9\n');
     const second = await put('u.mixed', 'id;n\n2;2\n9;9\n');
     await put('u.mixed', 'id;n\n3;3\n');
@@ -135,7 +135,7 @@ describe('rolling back', () => {
     await expect(rollBack(first)).rejects.toThrow('roll back later loads first');
   });
 
-  it('restores the rows and types that an upsert replaced', async () => {
+  it('a rollback restores the rows and types that an upsert replaced', async () => {
     await put('u.keyed', 'id;n\n1;1\n2;2\n');
     const upsert = await put('u.keyed', 'id;n\n1;1,50\n', '--key', 'id');
     const later = await put('u.keyed', 'id;n\n3;3,50\n');
@@ -150,7 +150,7 @@ describe('rolling back', () => {
 });
 
 describe('table alter', () => {
-  it('converts text as a load would, renames and drops, and can be rolled back', async () => {
+  it('table alter converts text as a load would, renames and drops columns, and can be rolled back', async () => {
     const first = await put(
       't.altered',
       'id;pago;dia;obs\n1;1.250,50;05/03/2026;x\n2;;;y\n',
@@ -185,7 +185,7 @@ describe('table alter', () => {
     expect(await all('t.altered')).toEqual(before);
   });
 
-  it('is the way forward that a change of type is told', async () => {
+  it('a load that requests another column type suggests a table alter command, which resolves the error', async () => {
     await put('t.advice', 'id\n1\n');
     await expect(put('t.advice', 'id\nA2\n', '--type', 'id=string')).rejects.toThrow(
       "lastro table alter t.advice --type 'id=string'",
@@ -195,18 +195,18 @@ describe('table alter', () => {
     expect(await all('t.advice')).toEqual([['1'], ['A2']]);
   });
 
-  it('turns serial numbers into dates', async () => {
+  it('table alter converts spreadsheet serial numbers to dates', async () => {
     await put('t.serial', 'id;dia\n1;46086\n');
     await alter('t.serial', '--type', 'dia=date');
     expect(await all('t.serial')).toEqual([[1, '2026-03-05']]);
   });
 
-  it('keeps the name of a personal column', async () => {
+  it('table alter refuses to rename a personal-data column', async () => {
     await put('t.people', 'id;nome\n1;Ana\n', '--personal', 'nome');
     await expect(alter('t.people', '--rename', 'nome=apelido')).rejects.toThrow('access rules');
   });
 
-  it('keeps a column hidden when a later load only declares its erasure', async () => {
+  it('a hidden column stays hidden when a later load declares only how to erase it', async () => {
     await put('t.hidden', 'id;cpf\n1;900.000.301-63\n', '--personal', 'cpf:hidden');
     await put('t.hidden', 'id;cpf\n2;900.000.302-44\n', '--personal', 'cpf:anonymise');
     const { lake, close } = await openConfiguredLake({

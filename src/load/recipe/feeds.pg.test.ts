@@ -17,21 +17,21 @@ const rowsOf = async (text: string, ...args: string[]): Promise<number> =>
   (await put('f.preview', text, '--dry-run', ...args)).rows;
 const alter = (table: string, ...args: string[]) => t.lastro(['table', 'alter', table, ...args]);
 
-describe('the end of a file', () => {
+describe('totals at the end of a file', () => {
   const rows = 'nome;valor\nA;10,00\nB;20,00\n';
 
-  it('skips summaries below a total, but not a category of the same name', async () => {
+  it('a load skips summary rows below a total, but keeps a data row with the same label above it', async () => {
     expect(await rowsOf(`${rows}Total;30,00\nMédia;15,00\nQuantidade;2\n`)).toBe(2);
     expect(await rowsOf(`${rows}Média;15,00\nTotal;45,00\n`)).toBe(3);
     await expect(rowsOf(`${rows}Total;35,00\nMédia;15,00\n`)).rejects.toThrow('DISAGREES');
   });
 
-  it('skips a summary below the total of a large file', async () => {
+  it('a load skips a summary row below the total of a large file', async () => {
     const many = `${'n'.repeat(200)};1,00\n`.repeat(21_000);
     expect(await rowsOf(`nome;valor\n${many}Total;21000,00\nMédia;1,00\n`)).toBe(21_000);
   });
 
-  it('finds a total without a label below merged labels', async () => {
+  it('a load detects an unlabelled total below merged labels', async () => {
     const cells = [
       ['regiao', 'valor'],
       ['Sul', 10],
@@ -43,26 +43,32 @@ describe('the end of a file', () => {
     expect((await t.load(await t.file('merged.xlsx', book), 'f.merged', '--dry-run')).rows).toBe(3);
   });
 
-  it('asks about any other row below the total', async () => {
+  it('a load stops at an unrecognised row below the total, unless --ignore-totals is given', async () => {
     const text = `${rows}Total;30,00\nMeta;50,00\n`;
     await expect(rowsOf(text)).rejects.toThrow(/line 5 may be data or a summary.*--ignore-totals/);
     expect(await rowsOf(text, '--ignore-totals')).toBe(3);
   });
 
-  it.each(['Total Geral.....', 'Total 2 registros'])('stops if "%s" disagrees', async (label) => {
-    await expect(rowsOf(`${rows}${label};35,00\n`)).rejects.toThrow('DISAGREES');
-  });
+  it.each(['Total Geral.....', 'Total 2 registros'])(
+    'a load fails if the total labelled "%s" disagrees with the rows',
+    async (label) => {
+      await expect(rowsOf(`${rows}${label};35,00\n`)).rejects.toThrow('DISAGREES');
+    },
+  );
 
   it.each([
     ['no label, below one row', 'nome;valor\nA;10,00\n;10,00\n', 1],
     ['the first row', 'nome;valor\nTotal;30,00\nA;10,00\nB;20,00\n', 2],
-  ])('asks about a total with %s, and takes either answer', async (_, text, data) => {
-    await expect(rowsOf(text)).rejects.toThrow(/--skip-totals.*--keep-totals/);
-    expect(await rowsOf(text, '--skip-totals')).toBe(data);
-    expect(await rowsOf(text, '--keep-totals')).toBe(data + 1);
-  });
+  ])(
+    'a load stops at an ambiguous total (%s) until --skip-totals or --keep-totals is given',
+    async (_, text, data) => {
+      await expect(rowsOf(text)).rejects.toThrow(/--skip-totals.*--keep-totals/);
+      expect(await rowsOf(text, '--skip-totals')).toBe(data);
+      expect(await rowsOf(text, '--keep-totals')).toBe(data + 1);
+    },
+  );
 
-  it('asks about a total without a label that disagrees, but not about a small row without a key', async () => {
+  it('a load stops at an unlabelled total that disagrees, but accepts a small row without a key', async () => {
     const text = `${rows};35,00\n`;
     await expect(rowsOf(text)).rejects.toThrow(/states 35.00.*add up to 30.00/);
     await expect(rowsOf(text, '--skip-totals')).rejects.toThrow('DISAGREES');
@@ -92,26 +98,29 @@ describe('a CNAB file whose trailers agree', () => {
     ['segment_u', 3],
     ['segment_u', 5],
     ['batch_trailer', 6],
-  ])('is refused without %s (record %i), unless that is optional', async (name, at) => {
-    const lines = await without(at);
-    await expect(read(lines)).rejects.toThrow(`expected a record ${name}`);
-    expect(await read(lines, (yaml) => yaml.replace(`    ${name}:`, '$&\n      optional: true'))).toBe(2);
-  });
+  ])(
+    'a CNAB file without %s (record %i) is rejected, unless the layout makes that record optional',
+    async (name, at) => {
+      const lines = await without(at);
+      await expect(read(lines)).rejects.toThrow(`expected a record ${name}`);
+      expect(await read(lines, (yaml) => yaml.replace(`    ${name}:`, '$&\n      optional: true'))).toBe(2);
+    },
+  );
 
-  it('is refused if one line is cut off before its amounts', async () => {
+  it('a CNAB file is rejected if a line is truncated before its amounts', async () => {
     const lines = (await example('retorno.ret')).split(/\r?\n/);
     await expect(read(lines.with(3, lines[3]?.slice(0, 60) ?? ''))).rejects.toThrow('ends after 60 of 240');
   });
 });
 
-describe('the next day', () => {
+describe('later loads into an existing table', () => {
   it('loads an empty JSON array as no rows', async () => {
     await put('f.json', '[{"Id":1,"valor":2.5}]');
     const { rows, addedColumns } = await put('f.json', '[]', '--key', 'id');
     expect([rows, addedColumns]).toEqual([0, []]);
   });
 
-  it('forgets a convention once its loads are rolled back, oldest first', async () => {
+  it('the recipe forgets a convention once the loads that used it are rolled back, oldest first', async () => {
     await put('f.order', 'id,d\n1,2026-01-01\n');
     const wrong = [
       await put('f.order', 'id,d\n2,03/04/2026\n', '--date-order', 'mdy'),
@@ -121,7 +130,7 @@ describe('the next day', () => {
     await expect(put('f.order', 'id,d\n2,03/04/2026\n')).rejects.toThrow('--date-order');
   });
 
-  it("follows a renamed column of the file's name", async () => {
+  it('a column taken from the file name is still filled after it is renamed', async () => {
     await t.load(
       await t.file('sul_20260301.csv', 'id;n\n1;1\n'),
       'f.name',
@@ -133,7 +142,7 @@ describe('the next day', () => {
     expect(await t.rows('SELECT em FROM f.name ORDER BY id')).toEqual([['2026-03-01'], ['2026-03-02']]);
   });
 
-  it('keeps a renamed column for its title, and refuses a recipe with an unknown column', async () => {
+  it('a renamed column still matches its original header, and a recipe with an unknown column is rejected', async () => {
     await put('f.title', 'id;valor\n1;1\n');
     await alter('f.title', '--rename', 'valor=bruto');
     await put('f.title', 'id;bruto;valor\n2;9;2\n');

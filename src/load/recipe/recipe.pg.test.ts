@@ -21,8 +21,8 @@ const recipeOf = async (table: string): Promise<Record<string, unknown>> =>
   JSON.parse((await t.lastro(['table', 'recipe', table, '--json'])).stdout);
 const example = (name: string): string => join(import.meta.dirname, '../../../examples/load', name);
 
-describe('conventions', () => {
-  it('reads an ambiguous value as the first file proved, and a proof as it stands', async () => {
+describe('recipe conventions', () => {
+  it("an ambiguous value follows the first file's convention, and an unambiguous value is read as written", async () => {
     await put('r.cota', 'id;data;cota\n1;03/25/2026;1.2534\n');
     await put('r.cota', 'id;data;cota\n2;04/01/2026;1.262\n');
     await put('r.cota', 'id;data;cota\n3;25/04/2026;1,27\n');
@@ -43,7 +43,7 @@ describe('conventions', () => {
     ]);
   });
 
-  it('stores no guess, and forgets what a load that was rolled back stated', async () => {
+  it('the recipe stores no guessed convention, and forgets the options of a rolled-back load', async () => {
     await put('r.guess', 'dia;n\n04/01/2026;1.262\n');
     const plain = { columns: { dia: { type: 'date', widens: true }, n: { type: 'long', widens: true } } };
     expect(await recipeOf('r.guess')).toEqual(plain);
@@ -53,7 +53,7 @@ describe('conventions', () => {
     expect(await recipeOf('r.guess')).toEqual(plain);
   });
 
-  it('asks for the zone of times without an offset, and remembers it', async () => {
+  it('a load requires a time zone for times without an offset, and the recipe remembers it', async () => {
     await put('r.zone', 'id;quando\n1;2026-03-05T22:30:00-03:00\n');
     const local = 'id;quando\n2;05/03/2026 22:30:00\n';
     await expect(put('r.zone', local)).rejects.toThrow('--time-zone America/Sao_Paulo');
@@ -62,7 +62,7 @@ describe('conventions', () => {
     expect(await t.rows('SELECT count(*), count(DISTINCT quando) FROM r.zone')).toEqual([[3, 1]]);
   });
 
-  it('finds the header by its titles, and keeps the names that were given to them', async () => {
+  it('a later load finds the header by its known titles, and keeps their column names', async () => {
     await put('r.map', 'Nome;UF\nAna;SP\n', '--header-line', '1', '--columns', 'cliente,estado');
     await put('r.map', 'Carteira;Sul\nuf;NOME\nRJ;Bia\n');
     await expect(put('r.map', 'Nome;Sigla\nCaio;AL\n')).rejects.toThrow('name them with --columns');
@@ -71,7 +71,7 @@ describe('conventions', () => {
     expect((await t.rows('FROM r.map ORDER BY 1')).join(' ')).toBe('Ana,SP Bia,RJ Caio,AL Davi,PE');
   });
 
-  it('takes a CPF with and without punctuation for one key', async () => {
+  it('a load treats a CPF with and without punctuation as the same key', async () => {
     await put('r.cpf', 'cpf;renda\n900.000.301-63;10,00\n', '--key', 'cpf');
     const { notices } = await put('r.cpf', 'cpf;renda\n90000030163;20,00\n', '--key', 'cpf');
     expect(notices.join()).toContain('stored with punctuation');
@@ -80,7 +80,7 @@ describe('conventions', () => {
 });
 
 describe('a recipe in a file', () => {
-  it('is saved, edited and passed in', async () => {
+  it('a recipe can be saved to a file, edited and passed to a load', async () => {
     await put('r.saved', 'Conta;Dia\n1;03/25/2026\n');
     const path = join(t.folder, 'recipe.yaml');
     await t.lastro(['table', 'recipe', 'r.saved', '--output', path]);
@@ -96,7 +96,7 @@ describe('a recipe in a file', () => {
     await expect(put('r.edited', 'a\n1\n', '--recipe', '{colums: {}}')).rejects.toThrow(/not valid.*colums/s);
   });
 
-  it('reads a CNAB 240 return file, and the next one without being passed again', async () => {
+  it('a recipe reads a CNAB 240 return file, and is reused automatically for the next file', async () => {
     await expect(t.load(example('retorno.ret'), 'r.cnab')).rejects.toThrow(/found a CNAB 240 file.*--recipe/);
     await t.load(example('retorno.ret'), 'r.cnab', '--recipe', example('cnab240.yaml'));
     const text = await readFile(example('retorno.ret'), 'utf8');
@@ -123,7 +123,7 @@ describe('a recipe in a file', () => {
 });
 
 describe('added columns', () => {
-  it("give each row its file, line and run, and the parts of the file's name", async () => {
+  it("a load can add columns for each row's file, line and run, and for parts of the file name", async () => {
     const text = 'Posição\n\nconta;saldo\nA;10,00\n';
     const files = [
       await t.file('pos_sul_20260301.csv', text),
@@ -152,8 +152,8 @@ describe('added columns', () => {
   });
 });
 
-describe('advice', () => {
-  it('leads from short rows to each row once', async () => {
+describe('advice in load messages', () => {
+  it('following the advice about short rows loads each row exactly once', async () => {
     const file = await t.file('short.csv', 'id;v;obs\n1;a;\n2;b\n3;c;x\n');
     const load = async (...args: string[]) =>
       (await t.lastro(['load', file, '--table', 'r.short', ...args])).stdout;
@@ -164,13 +164,13 @@ describe('advice', () => {
     expect(await t.rows('SELECT id FROM r.short ORDER BY id')).toEqual([[1], [2], [3]]);
   });
 
-  it('notices a corrected file under another spelling of its path', async () => {
+  it('a load recognises a corrected file under another spelling of its path', async () => {
     await t.load(await t.file('a.csv', 'id\n1\n'), 'r.twice');
     await t.file('a.csv', 'id\n2\n');
     expect((await t.load(`${t.folder}/./a.csv`, 'r.twice')).notices.join()).toContain('was also loaded by');
   });
 
-  it('leads from a cover sheet to the sheet with the rows', async () => {
+  it('a load that finds a cover sheet suggests --sheet, which loads the data sheet', async () => {
     await put('r.sheets', 'id;n\n1;1\n');
     const sheets = [
       { name: 'Capa', rows: [['Relatório'], ['Março']] },
@@ -188,7 +188,7 @@ describe('advice', () => {
     expect(await t.rows('SELECT id FROM r.sheets ORDER BY id')).toEqual([[1], [2]]);
   });
 
-  it('leads from a JSON document to a row per element', async () => {
+  it('a load of a JSON document suggests --records, which loads one row per element', async () => {
     const file = await t.file(
       'ptax.json',
       '{"@odata.context":"x","value":[{"compra":5.43},{"compra":5.44}]}',
@@ -200,7 +200,7 @@ describe('advice', () => {
   });
 });
 
-it('loads a table that is cut into daily files to the rows of the whole', async () => {
+it('loading a table as daily files reproduces all of its rows', async () => {
   expect((await checkDailyFiles(t, 5, 1)).files).toBeGreaterThan(9);
 });
 
@@ -208,7 +208,7 @@ describe('JSON strings in a column of numbers', () => {
   const json = async (table: string, record: object, ...args: string[]): Promise<LoadSummary> =>
     t.load(await t.file(`${count++}.ndjson`, `${JSON.stringify(record)}\n`), table, ...args);
 
-  it('asks for an ambiguous decimal mark, and reads one that is proved', async () => {
+  it('a quoted JSON number requires --decimal only if its decimal mark is ambiguous', async () => {
     await expect(json('r.quoted', { v: '1.250' }, '--type', 'v=double')).rejects.toThrow('pass --decimal');
     await put('r.quoted', 'id;v\n1;0,50\n');
     await expect(json('r.quoted', { id: 2, v: '1.250' })).rejects.toThrow('pass --decimal');
@@ -223,7 +223,7 @@ describe('JSON strings in a column of numbers', () => {
     ]);
   });
 
-  it('keeps the leading zeros of a key', async () => {
+  it('a key that is a JSON string keeps its leading zeros', async () => {
     await json('r.quoted_key', { id: 123 }, '--key', 'id');
     await json('r.quoted_key', { id: '0123' }, '--key', 'id');
     expect(await t.rows('FROM r.quoted_key ORDER BY id')).toEqual([['0123'], ['123']]);
@@ -231,16 +231,16 @@ describe('JSON strings in a column of numbers', () => {
 });
 
 describe('a chart of accounts', () => {
-  it('tells 1.10 from the 1.1 of an earlier file', async () => {
+  it('account code 1.10 is a different key from the 1.1 of an earlier file', async () => {
     await put('r.chart', 'conta;n\n1.1;1\n1.2;2\n');
     expect((await put('r.chart', 'conta;n\n1.10;3\n', '--key', 'conta')).updated).toBe(0);
   });
 });
 
-describe('a total in doubt', () => {
+describe('doubtful total rows', () => {
   const start = 'nome;valor\nShell;10,00\nIpiranga;20,00\n';
 
-  it('stops the load until an option says what the line is', async () => {
+  it('a total that disagrees stops the load until --ignore-totals or --keep-totals is given', async () => {
     const text = `${start}Total;45,00\n`;
     await expect(put('r.total', text)).rejects.toThrow(
       /states 45.00 .* add up to 30.00, so nothing was loaded/,
@@ -253,7 +253,7 @@ describe('a total in doubt', () => {
     ['nome;valor\nTotal;50,00\n', 'DISAGREES'],
     ['nome;valor\nTotal;30,00\na;10,00\nb;20,00\n', 'line 2 may be data or a total'],
     ['nome;valor\na;10,00\nTotal agência 1;10,00\n', 'line 3 may be data or a total'],
-  ])('stops at %j', async (text, problem) => {
+  ])('a load stops at the doubtful total in %j', async (text, problem) => {
     await expect(put('r.doubt', text, '--dry-run')).rejects.toThrow(problem);
   });
 
@@ -264,7 +264,7 @@ describe('a total in doubt', () => {
     ['rounding', `${start}Total;30,01\n`, 2],
     ['a quarantined row', `${start}a;b;5,00\nTotal;35,00\n`, 2],
     ['a company of that name', 'nome;valor\nTotal;45,00\nShell;10,00\nIpiranga;20,00\n', 3],
-  ])('goes on if %s explains it', async (_, text, rows) => {
+  ])('a load continues if a differing total is explained by %s', async (_, text, rows) => {
     expect((await put('r.doubt', text, '--dry-run')).rows).toBe(rows);
   });
 });

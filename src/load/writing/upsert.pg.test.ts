@@ -36,7 +36,7 @@ it('rolls back loads that wrote delete files, latest first', async () => {
   expect(await state()).toEqual([[0, null]]);
 });
 
-it('lets the later of two files win, with columns named like the working columns', async () => {
+it("an upsert keeps the later file's row for a shared key, even if columns are named like internal ones", async () => {
   await t.file('two/a.csv', 'line,problem\n1,a\n2,a\n');
   await t.file('two/b.csv', 'line,problem\n2,b\n3,b\n3,c\n');
   const summary = await t.load(`${t.folder}/two`, 'u.two', '--key', 'line');
@@ -48,12 +48,12 @@ it('lets the later of two files win, with columns named like the working columns
   ]);
 });
 
-it('takes a key that the same load adds to the table', async () => {
+it('an upsert accepts a key column that the same load adds to the table', async () => {
   await t.load(await t.file('plain.csv', 'n\n1\n'), 'u.added');
   expect(await update('u.added', 'n,id\n2,7\n')).toMatchObject({ rows: 1, updated: 0 });
 });
 
-it('never lets Hive manifests fall behind because of delete files', async () => {
+it("delete files never leave a table's Hive manifests out of date", async () => {
   const table = (...args: string[]) => t.lastro(['table', ...args]);
   const names = () => t.rows('SELECT nome FROM u.hive WHERE id IN (1, 2) ORDER BY id');
   await t.load(large, 'u.hive');

@@ -201,7 +201,7 @@ describe.each(cases)('the rule %j', (column, list) => {
     commonLeniencies,
   ] as readonly (readonly Leniency[])[];
 
-  it('gives the same values in JavaScript and SQL, with no leniency, each, and all', async () => {
+  it('the JavaScript and SQL parsers agree with no leniency, with each one, and with all', async () => {
     for (const accept of settings) {
       const results = await bothForms(
         { ...column, accept },
@@ -216,7 +216,7 @@ describe.each(cases)('the rule %j', (column, list) => {
     }
   });
 
-  it('never lets SQL decide a mistyped value differently', async () => {
+  it('the SQL parser never gives a mistyped value a different result from the JavaScript parser', async () => {
     const mistyped = fc
       .tuple(
         fc.constantFrom(...list.map(([text]) => text)),
@@ -236,12 +236,12 @@ describe.each(cases)('the rule %j', (column, list) => {
   });
 });
 
-it('reads a typed number with a point, whatever the decimal mark', () => {
+it("a value that the source typed as a number is read with a decimal point, whatever the column's mark", () => {
   for (const accept of [[], commonLeniencies])
     expect(ruleReader({ type: 'decimal(9,2)', decimal: ',', accept })('1.05e1', true)).toBe('10.50');
 });
 
-it('names columns by the common rule, and by the ASCII rule of existing pipelines', () => {
+it('columnName and asciiName each convert titles to column names by their own rule', () => {
   const titles = ['Nº Contrato', 'Valor (R$)', 'dataEmissão', '2ª via'];
   expect(titles.map(columnName)).toEqual(['no_contrato', 'valor', 'data_emissao', 'c_2a_via']);
   expect(titles.map(asciiName)).toEqual(['n__contrato', 'valor__r__', 'data_emissao', 'c_2__via']);

@@ -13,7 +13,7 @@ export default ({ definePipeline }) => definePipeline({
   windows: { full: true, every: 'day' }, silver: { columns: { id: { type: 'int' } }, key: ['id'] },
 });`;
 
-it('reuses a process with fresh definitions and environment, until a command fails or leaves a timer', async () => {
+it('a warm process is reused with fresh definitions and environment, until a command fails or leaves a timer', async () => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-warm-'));
   const stopping = new AbortController();
   onTestFinished(async () => {

@@ -59,7 +59,7 @@ const startInstance = async ({
   return { rows, serviceNow, report, [Symbol.dispose]: () => server.close().closeAllConnections() };
 };
 
-it("leaves another team's incident alone if the instance ignores the filter", async () => {
+it("incident reporting leaves another team's incident alone if ServiceNow ignores the filter", async () => {
   using instance = await startInstance({ ignoresClause: true });
   await expect(probeServiceNow(instance.serviceNow)).rejects.toThrow('incident.correlation_id');
   expect(await instance.report()).toContain("not Lastro's");
@@ -69,7 +69,7 @@ it("leaves another team's incident alone if the instance ignores the filter", as
   expect(instance.rows[0]).toEqual(foreign);
 });
 
-it("resolves with the instance's own resolution code", async () => {
+it('an incident is resolved with the configured close code', async () => {
   const closeCode = 'Solved (Permanently)';
   using instance = await startInstance({ closeCode });
   await instance.report('boom');
@@ -77,20 +77,23 @@ it("resolves with the instance's own resolution code", async () => {
   expect(await instance.report(undefined, { closeCode })).toContain('INC1 is resolved');
 });
 
-it('does not call an incident resolved if the instance kept its state', async () => {
+it('an incident is not reported as resolved if ServiceNow did not change its state', async () => {
   using instance = await startInstance({ readOnly: 'state' });
   await instance.report('boom');
   expect(await instance.report()).toContain('left INC1 open');
 });
 
-it.each([`lastro:${'x'.repeat(120)}`, 'lastro:a^b'])('finds the incident of %s again', async (id) => {
-  using instance = await startInstance({});
-  await instance.report('boom', { id });
-  expect(await instance.report(undefined, { id: `${id}2` })).toBe('');
-  expect(await instance.report(undefined, { id })).toContain('INC1 is resolved');
-});
+it.each([`lastro:${'x'.repeat(120)}`, 'lastro:a^b'])(
+  'the incident with the id %s is found again and resolved',
+  async (id) => {
+    using instance = await startInstance({});
+    await instance.report('boom', { id });
+    expect(await instance.report(undefined, { id: `${id}2` })).toBe('');
+    expect(await instance.report(undefined, { id })).toContain('INC1 is resolved');
+  },
+);
 
-it("leaves another installation's incident alone, and adopts one that names no installation", async () => {
+it("incident reporting leaves another installation's incident alone, and adopts one that names no installation", async () => {
   using instance = await startInstance({});
   const at = (PUBLIC_URL: string) => ({
     installation:
@@ -107,19 +110,19 @@ it("leaves another installation's incident alone, and adopts one that names no i
   expect(await instance.report(undefined, production)).toContain('INC3 is resolved');
 });
 
-it('takes an incident with a hidden state for neither open nor resolved', async () => {
+it('an incident whose state is hidden counts as neither open nor resolved', async () => {
   using instance = await startInstance({ hidden: 'state' });
   await instance.report('boom');
   expect(await instance.report()).toContain('hides the state of INC1');
   expect(await instance.report('boom')).toContain('INC2 is open');
 });
 
-it('says that it cannot resolve an incident whose correlation id was not stored', async () => {
+it("a notice warns if ServiceNow did not store an incident's correlation id", async () => {
   using instance = await startInstance({ readOnly: 'correlation_id' });
   expect(await instance.report('boom')).toContain('did not keep the correlation_id of INC1');
 });
 
-it('resolves no incident whose installation is hidden', async () => {
+it('an incident is not resolved if ServiceNow hides its installation', async () => {
   using instance = await startInstance({ hidden: 'correlation_display' });
   await instance.report('boom', { installation: 'desk.example' });
   const notice = await instance.report(undefined, { installation: 'staging.desk.example' });
@@ -127,13 +130,13 @@ it('resolves no incident whose installation is hidden', async () => {
   expect(instance.rows[1]?.state).toBe('1');
 });
 
-it('says so if the installation was not stored', async () => {
+it("a notice warns if ServiceNow did not store an incident's installation", async () => {
   using instance = await startInstance({ readOnly: 'correlation_display' });
   const notice = await instance.report('boom', { installation: 'desk.example' });
   expect(notice).toContain('did not keep the correlation_display of INC1');
 });
 
-it('resolves the duplicates of an incident too', async () => {
+it('resolving an incident also resolves its duplicates', async () => {
   using instance = await startInstance({});
   await instance.report('boom');
   instance.rows.push({ ...instance.rows[1], sys_id: 's2', number: 'INC2' });
@@ -149,11 +152,14 @@ it.each([
     '{"error":{"message":"Invalid table","detail":null}}',
     'ServiceNow returned 400 for GET: Invalid table',
   ],
-])("quotes only ServiceNow's own errors: %i %s", async (status, body, message) => {
-  await using server = createServer((_, response) =>
-    response.writeHead(status, { connection: 'close' }).end(body),
-  );
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  await expect(probeServiceNow({ url, token: 'MARKER' })).rejects.toHaveProperty('message', message);
-});
+])(
+  'an error quotes the response body only if it is a ServiceNow error: %i %s',
+  async (status, body, message) => {
+    await using server = createServer((_, response) =>
+      response.writeHead(status, { connection: 'close' }).end(body),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await expect(probeServiceNow({ url, token: 'MARKER' })).rejects.toHaveProperty('message', message);
+  },
+);

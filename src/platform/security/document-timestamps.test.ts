@@ -84,14 +84,14 @@ it('only validation data may follow the signature of an issued PDF', async () =>
 });
 
 it.for(['down', 'refuses', 'replays', 'other content', 'slow clock', 'html'] as const)(
-  'no PDF is issued if the authority fails: %s',
+  'no PDF is issued if the timestamp authority fails: %s',
   async (fault) => {
     server.fault = fault;
     await expect(issuePdf()).rejects.toThrow(/^Cannot issue the PDF: the timestamp authority failed/);
   },
 );
 
-it('a missing CRL is reported, or refused if revocation data is required', async () => {
+it('a missing CRL is reported, and blocks issuing the PDF if revocation data is required', async () => {
   server.files.clear();
   const reported: string[] = [];
   await issuePdf({}, (missing) => reported.push(...missing));

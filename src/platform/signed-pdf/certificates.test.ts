@@ -37,7 +37,7 @@ const check = async (pdf: Buffer, options: Partial<CheckOptions> = {}) =>
 const withLists = (...crls: Buffer[]) => ({ trust: { ...trust, crls: [crlOf(root), ...crls] } });
 const stamped = (days: number, by = tsa): SignOptions => ({ timestamp: { by, at: inDays(days) } });
 
-describe('the holder', () => {
+describe('the certificate holder', () => {
   const data = `01011980${cpf}00000`;
   it.for<[string, Identity, object]>([
     ['an e-CPF', helena, { holder: 'person', cpf, name: 'HELENA PRADO' }],
@@ -52,7 +52,7 @@ describe('the holder', () => {
     ['a CPF in the name only', issue(`RITA:${cpf}`, ca), { holder: 'unknown', cpf: null }],
     ['two different CPFs', person({ serialNumber: otherCpf }), { holder: 'unknown', cpf: null }],
     ['a CPF beside a CNPJ', person({ serialNumber: cnpj }), { holder: 'seal', cpf: null }],
-  ])('of %s', async ([, signer, holder]) => {
+  ])('the holder is identified from a certificate of this kind: %s', async ([, signer, holder]) => {
     expect((await check(signed(signer))).signatures).toMatchObject([{ status: 'valid', ...holder }]);
   });
 });
@@ -102,17 +102,17 @@ describe('chains and algorithms', () => {
     ['a short RSA key', 'weak_algorithm', () => signed(person({ key: 1_024 }))],
     ['an unknown format', 'unsupported', () => signed(helena, { subFilter: 'adbe.x509.rsa_sha1' })],
     ["another person's key", 'bad_signature', () => signed({ ...helena, key: person().key })],
-  ])('%s: %s', async ([, code, pdf]) => {
+  ])('a signature with %s gets the code %s', async ([, code, pdf]) => {
     expect((await check(pdf())).code).toBe(code);
   });
 
-  it('nothing is valid without a trust anchor', async () => {
+  it('no signature is valid without a trust anchor', async () => {
     for (const store of [undefined, { ...trust, certificates: [ca.certificate] }])
       expect((await check(signed(helena), { trust: store })).code).toBe('no_trust_store');
   });
 });
 
-describe('time', () => {
+describe('signing time', () => {
   const expired = person({ until: inDays(-10) });
   const stranger = issue('Stranger', undefined, { purposes: [timeStamping] });
   const oldTsa = issue('Old', ca, { purposes: [timeStamping], until: inDays(-5) });
@@ -145,7 +145,7 @@ describe('time', () => {
       'valid',
       () => timestampPdf(signed(expired, stamped(-20, oldTsa)), tsa, inDays(-7)),
     ],
-  ])('%s: %s', async ([, code, pdf]) => {
+  ])('a signature with %s gets the code %s', async ([, code, pdf]) => {
     expect((await check(pdf())).code).toBe(code);
   });
 
@@ -181,7 +181,7 @@ describe('revocation', () => {
     ['of the CA', 'revoked', {}, crlOf(root, { revoked: [{ identity: ca, at: inDays(-3) }] })],
     ['of the timestamp authority', 'bad_timestamp', stamped(-20), revoking(tsa)],
     ['of someone else', 'valid', {}, revoking(person())],
-  ])('%s: %s', async ([, code, options, crl]) => {
+  ])('a revocation %s gives the signature the code %s', async ([, code, options, crl]) => {
     expect((await check(signed(helena, options), withLists(crlOf(ca), crl))).code).toBe(code);
     expect((await check(withCrls(signed(helena, options), [crl]))).code).toBe(code);
   });
@@ -196,19 +196,22 @@ describe('revocation', () => {
       'a list of another partition',
       [crlOf(ca, { extensions: [extension('2.5.29.28', distributionPoint('http://ca.invalid/2'), true)] })],
     ],
-  ])('%s is a caveat, or indeterminate if revocation data is required', async ([, crls]) => {
-    const [pdf, options] = [signed(helena), withLists(...crls)];
-    expect(await check(pdf, options)).toMatchObject({
-      status: 'valid',
-      caveats: [expect.stringContaining('"AC de Teste"')],
-    });
-    expect((await check(pdf, { ...options, requireRevocation: true })).code).toBe('revocation_unknown');
-    expect((await check(withCrls(pdf, [crlOf(ca)]), { ...options, requireRevocation: true })).code).toBe(
-      'valid',
-    );
-  });
+  ])(
+    'a signature checked with %s gets a caveat, or is indeterminate if revocation data is required',
+    async ([, crls]) => {
+      const [pdf, options] = [signed(helena), withLists(...crls)];
+      expect(await check(pdf, options)).toMatchObject({
+        status: 'valid',
+        caveats: [expect.stringContaining('"AC de Teste"')],
+      });
+      expect((await check(pdf, { ...options, requireRevocation: true })).code).toBe('revocation_unknown');
+      expect((await check(withCrls(pdf, [crlOf(ca)]), { ...options, requireRevocation: true })).code).toBe(
+        'valid',
+      );
+    },
+  );
 
-  it('finds the last of 100,000 entries', async () => {
+  it('the revocation check finds the last of 100,000 CRL entries', async () => {
     const at = inDays(-3);
     const others = Array.from({ length: 100_000 }, (_, index) => ({
       identity: { serial: integer(0x20_00_00 + index) },

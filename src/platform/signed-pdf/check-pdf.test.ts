@@ -78,7 +78,7 @@ describe('the trust store', () => {
     ['PKCS#7 in PEM', 0, () => written('b.p7b', pem('PKCS7', bundle))],
     ['a zip with a text file', 1, async () => written('a.zip', await zipped())],
     ['a folder with a damaged zip', 1, inFolder],
-  ])('is read from %s', async ([, skipped, path]) => {
+  ])('the trust store can be read from %s', async ([, skipped, path]) => {
     const store = await readTrustStore(await path());
     expect(summaryOf(store, new Date())).toEqual({
       roots: 1,
@@ -90,13 +90,13 @@ describe('the trust store', () => {
     expect(store.skipped).toHaveLength(skipped);
   });
 
-  it('is refused if it is missing or has no certificate', async () => {
+  it('the trust store is rejected if it is missing or has no certificate', async () => {
     for (const path of [join(folder, 'none'), await written('empty.pem', '')])
       await expect(readTrustStore(path)).rejects.toThrow(/^SIGNATURE_TRUST: expected certificates/);
   });
 });
 
-it('fetches a CRL only on request, within the allowed networks, and for a trusted certificate', async () => {
+it('a CRL is fetched only if configured, within the allowed networks, and for a trusted certificate', async () => {
   await using server = await openTimestampServer(tsa);
   const crlUrl = `${server.url}/ca.crl`;
   const helena = person('HELENA', '90000030163', { crlUrl });
@@ -132,7 +132,7 @@ it('fetches a CRL only on request, within the allowed networks, and for a truste
   expect(server.requests).toEqual(['/ca.crl']);
 });
 
-it('refuses a file beyond the size limit', async () => {
+it('checkPdf rejects a file above the size limit', async () => {
   expect((await checkPdf(Buffer.alloc(pdfLimits.bytes + 1), { trust, now: new Date() })).code).toBe(
     'limit_exceeded',
   );

@@ -64,7 +64,7 @@ const cases = fc.sample(
   { numRuns: 120, seed: 1, unbiased: true },
 );
 
-it('no signature is valid that pyHanko rejects, and none is refused without a rule', {
+it('Lastro rejects every signature that pyHanko rejects, and rejects others only under its stricter rules', {
   timeout: 600_000,
 }, async ({ skip, annotate }) => {
   const cpf = '90000030163';

@@ -42,7 +42,7 @@ const addField = (pdf: Buffer, entries: string) =>
     [nextObject(pdf)]: `<< /Subtype /Widget /T (New) ${entries} >>`,
   });
 
-describe('after a signature', () => {
+describe('changes after a signature', () => {
   const regenerated = () => {
     const pdf = replaced(updatePdf(once, { 4: objectOf(once, 4) }), '4 0 obj', '4 1 obj', once.length);
     return replaced(pdf, '00000 n', '00001 n', once.length);
@@ -124,18 +124,18 @@ describe('after a signature', () => {
       () => Buffer.concat([once, Buffer.from(`4 0 obj\n${forged}\nendobj\n`)]),
     ],
     ['a changed digit', 'altered', () => replaced(once, '40.000', '90.000')],
-  ])('%s: %s', async ([, code, pdf]) => {
+  ])('a signature followed by %s gets the code %s', async ([, code, pdf]) => {
     expect((await codesOf(pdf()))[0]).toBe(code);
   });
 
-  it('a change between two signatures counts against the first only', async () => {
+  it("a change between two signatures affects only the first signature's result", async () => {
     expect(await codesOf(signPdf(once, otavio, { objects: { 4: forged } }))).toEqual([
       'changed_after',
       'valid',
     ]);
   });
 
-  it('an object that was missing cannot be supplied', async () => {
+  it('supplying a previously missing object after signing counts as a change', async () => {
     const pdf = signPdf(
       contractPdf(undefined, { 3: objectOf(contract, 3).replace('4 0 R', '[4 0 R 99 0 R]') }),
       helena,
@@ -160,11 +160,11 @@ describe('a later signature', () => {
     ['over one digit', 'covered', { rect: [119, 752, 112, 742] }],
     ['that does not scale with the page', 'covered', { rect: free, fieldEntries: '/F 12' }],
     ['with an action', 'changed_after', { fieldEntries: '/AA << /PO << /S /JavaScript /JS (1) >> >>' }],
-  ])('%s: %s', async ([, code, options]) => {
+  ])('a later signature %s gives the earlier one the code %s', async ([, code, options]) => {
     expect(await codesOf(signPdf(once, otavio, options))).toEqual([code, 'valid']);
   });
 
-  it('may not cover a page in parts, by its own widgets or with other signatures', async () => {
+  it('later signatures may not cover a page piece by piece, with several widgets or several signatures', async () => {
     const strip = (index: number) => [0, index * 120, 595, index * 120 + 120];
     const page = objectOf(contract, 3);
     const pages = '<< /Type /Pages /Count 2 /Kids [3 0 R 6 0 R] >>';
@@ -185,7 +185,7 @@ describe('a later signature', () => {
     expect((await check(signPdf(three, otavio, { rect: strip(3) }))).code).toBe('covered');
   });
 
-  it('may lie on a line to sign on, but not on a page whose text cannot be located', async () => {
+  it('a later signature may overlap a signature line, but not a page whose text cannot be located', async () => {
     const twice = (pdf: Buffer) => signPdf(signPdf(pdf, helena), otavio, { rect: [50, 730, 250, 756] });
     expect(await codesOf(twice(contractPdf(['CONTRATO', '______________'])))).toEqual(['valid', 'valid']);
     const scan = contractPdf([], { 4: streamOf('595 0 0 842 0 0 cm /Scan Do') });
@@ -216,11 +216,14 @@ describe('a later signature', () => {
       'valid',
       { fieldEntries: '/Lock << /Action /Exclude /Fields [(Second)] >>' },
     ],
-  ])('in a prepared field, after %s: %s', async ([, code, options]) => {
-    const first = signPdf(form(free), helena, options);
-    expect(await codesOf(signPdf(first, otavio, { field: 6 }))).toEqual([code, 'valid']);
-    expect(await codesOf(timestampPdf(withCrls(first, [crlOf(ca)]), tsa, inDays(0)))).toEqual(['valid']);
-  });
+  ])(
+    'signing a prepared field after a signature with %s gives that signature the code %s',
+    async ([, code, options]) => {
+      const first = signPdf(form(free), helena, options);
+      expect(await codesOf(signPdf(first, otavio, { field: 6 }))).toEqual([code, 'valid']);
+      expect(await codesOf(timestampPdf(withCrls(first, [crlOf(ca)]), tsa, inDays(0)))).toEqual(['valid']);
+    },
+  );
 
   it.for<[string, CheckCode, SignOptions]>([
     ['adds a font', 'valid', { objects: { 8: '<< /Font << /Helv 5 0 R /ZaDb 5 0 R >> >>' } }],
@@ -236,11 +239,11 @@ describe('a later signature', () => {
     ],
     ['fills a field', 'changed_after', { objects: { 7: objectOf(form(free), 7).replace('(40)', '(90)') } }],
     ['covers a field', 'covered', { rect: [290, 290, 350, 330] }],
-  ])('that %s: %s', async ([, code, options]) => {
+  ])('a later signature that %s gives the earlier one the code %s', async ([, code, options]) => {
     expect(await codesOf(signPdf(signPdf(form(free), helena), otavio, options))).toEqual([code, 'valid']);
   });
 
-  it('in a field that was prepared over the text is noticed', async () => {
+  it('a later signature in a field that was prepared over the text is detected as covering it', async () => {
     const pdf = signPdf(signPdf(form([50, 730, 250, 780]), helena), otavio, { field: 6 });
     expect(await codesOf(pdf)).toEqual(['covered', 'valid']);
   });
@@ -264,7 +267,7 @@ it.for<[string, OriginalMatch, () => Buffer]>([
     'unknown',
     () => signPdf(contract, helena, { rect: [50, 730, 250, 780] }),
   ],
-])('against the original, %s: %s', async ([, original, pdf]) => {
+])('comparing the original with a PDF that has %s gives the result "%s"', async ([, original, pdf]) => {
   const result = await check(pdf(), { sha256: hash('sha256', contract), length: contract.length });
   expect(result).toMatchObject({ status: 'valid', original });
 });
@@ -324,7 +327,7 @@ describe('the whole file', () => {
       () => Array.from({ length: 151 }).reduce<Buffer>((pdf) => updatePdf(pdf, {}), once),
     ],
     ['a stream that expands too far', 'limit_exceeded', bomb],
-  ])('%s: %s', async ([, code, pdf]) => {
+  ])('a file with this defect (%s) gets the code %s', async ([, code, pdf]) => {
     expect((await check(pdf())).code).toBe(code);
   });
 });

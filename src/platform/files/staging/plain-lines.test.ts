@@ -186,7 +186,7 @@ const countPlain = async (
 };
 
 it.each(Object.entries(layouts))(
-  'gives the same rows and rejections on both paths: %s',
+  'the fast and slow CSV paths give the same rows and rejections for this layout: %s',
   async (_, layout) => {
     const { header, row, ending } = layout;
     const separator = /[,;|\t]/.exec(header)?.[0] ?? '';
@@ -230,7 +230,7 @@ describe('a large file', () => {
     ['Sul Total;2.000.999,50;', 1_999, true],
     [';2.000.999,50;', 1_999, true],
     ['Total;2.000.999,51;', 1_999, false],
-  ])('checks the total %s against its plain lines', async (total, count, agrees) => {
+  ])('the fast path checks the total %s against the sum of the plain lines', async (total, count, agrees) => {
     const rows = Array.from(
       { length: count },
       (_, at) => `a;"${at + 2},${at === 0 ? '50' : '00'}";"x;${'p'.repeat(1_200)}"\r\n`,
@@ -244,7 +244,7 @@ describe('a large file', () => {
     expect(assumptions).toEqual((await inspect(file, { bulkBytes: Infinity })).assumptions);
   });
 
-  it('checks a subtotal far from the end, in another column than the final total has', async () => {
+  it('the fast path checks a mid-file subtotal that is in a different column from the final total', async () => {
     const group = `"a;""b";2;${'p'.repeat(1_200)};"1,50"\n`.repeat(1_500);
     const file = await fileOf(`id;n;pad;x\n${group}Subtotal;3001;;\n${group}Total;;;4.500,00\n`);
     const { assumptions } = await inspect(file, { bulkBytes: 0 });
@@ -275,22 +275,25 @@ describe('a large file', () => {
     ['the month first after all', late('03/05/2026', '03/25/2026'), 'all rows'],
     ['4% of words at the end', (at: number) => (at > 1_920 ? 'x' : '1,50'), 'all rows'],
     ['10% of words at the end', (at: number) => (at > 1_800 ? 'x' : '1,50'), 'all rows'],
-  ])('has the columns and rows of the careful path: %s', async (_, cell, expected) => {
-    const file = await large(cell);
-    const [fast, careful] = [
-      { bulkBytes: 0, stage: { folder: session.folder, withLines: true } },
-      { bulkBytes: Infinity },
-    ];
-    const inspected = await inspect(file, fast);
-    const { columns } = await inspect(file, careful);
-    expect(inspected.columns).toEqual(columns);
-    const brief = async (options: Partial<StageRowsOptions>) => {
-      const { rows, ...rest } = await staged(file, columns, options);
-      return { ...rest, rows: rows.map(({ line, c0, c1 }) => `${line} ${c0} ${c1}`).join() };
-    };
-    expect(await brief({ ...fast, inspected })).toEqual(await brief(careful));
-    await using table = await openInput(file, fast);
-    const slower = (await scanProfile(file.name, table, {})) ? 'two passes' : 'all rows';
-    expect(inspected.staged ? 'one pass' : slower).toBe(expected);
-  });
+  ])(
+    'the fast path gives the same columns and rows as the slow path for a column with this variation: %s',
+    async (_, cell, expected) => {
+      const file = await large(cell);
+      const [fast, careful] = [
+        { bulkBytes: 0, stage: { folder: session.folder, withLines: true } },
+        { bulkBytes: Infinity },
+      ];
+      const inspected = await inspect(file, fast);
+      const { columns } = await inspect(file, careful);
+      expect(inspected.columns).toEqual(columns);
+      const brief = async (options: Partial<StageRowsOptions>) => {
+        const { rows, ...rest } = await staged(file, columns, options);
+        return { ...rest, rows: rows.map(({ line, c0, c1 }) => `${line} ${c0} ${c1}`).join() };
+      };
+      expect(await brief({ ...fast, inspected })).toEqual(await brief(careful));
+      await using table = await openInput(file, fast);
+      const slower = (await scanProfile(file.name, table, {})) ? 'two passes' : 'all rows';
+      expect(inspected.staged ? 'one pass' : slower).toBe(expected);
+    },
+  );
 });

@@ -41,24 +41,24 @@ describe('totals', () => {
     'Totalizador;;300,00',
     'Total;-;300,00',
     'Total;BR;300,00',
-  ])('skips and checks %j', async (end) => {
+  ])('the reader skips the total row %j and checks it against the data', async (end) => {
     const { rows, notes } = await read(`${start}${end}\n`);
     expect(rows).toEqual(['Ana|SP|100.00', 'Bia|RJ|200.00']);
     expect(notes).toBe('the total of "Saldo" on line 4 agrees with the rows: 300.00');
   });
 
   it.each(['Caio;;300,00', 'Total Energias;SP;300,00', 'Total Energias;;7,00', ';;301,00'])(
-    'keeps %j',
+    'the reader keeps %j as a data row',
     async (end) => {
       expect((await read(`${start}${end}\n`)).rows).toHaveLength(3);
     },
   );
 
-  it('keeps rows that merely add up', async () => {
+  it('the reader keeps an unlabelled row that happens to equal the sum of the rows above', async () => {
     expect((await read('id;n\n1;10\n2;20\n3;30\n')).rows).toHaveLength(3);
   });
 
-  it('skips a total after a date, and keeps a row whose key alone adds up', async () => {
+  it('the reader skips a total that follows a date, and keeps a row in which only the key adds up', async () => {
     const dated = 'dia;nome;valor\n25/03/2026;a;10,00\n25/03/2026;b;20,00\n25/03/2026;Total;30,00\n';
     expect((await read(dated)).rows).toHaveLength(2);
     const payments = await workbookOf([
@@ -70,23 +70,26 @@ describe('totals', () => {
     expect((await read(payments)).rows).toHaveLength(3);
   });
 
-  it.each(['B2+B3', 'ROUND(SUM(B2:B3),2)', 'SUBTOTAL(109,Tabela1[Saldo])'])('skips =%s', async (formula) => {
-    const rows = [
-      ['Filial', 'Saldo'],
-      ['Sul', 10],
-      ['Norte', 25],
-      ['Carteira', { formula, value: 35 }],
-    ];
-    expect((await read(await workbookOf(rows))).rows).toHaveLength(2);
-  });
+  it.each(['B2+B3', 'ROUND(SUM(B2:B3),2)', 'SUBTOTAL(109,Tabela1[Saldo])'])(
+    'the reader skips a total row with the formula =%s',
+    async (formula) => {
+      const rows = [
+        ['Filial', 'Saldo'],
+        ['Sul', 10],
+        ['Norte', 25],
+        ['Carteira', { formula, value: 35 }],
+      ];
+      expect((await read(await workbookOf(rows))).rows).toHaveLength(2);
+    },
+  );
 
-  it('reports a total that disagrees with both sums', async () => {
+  it('the reader reports a total that disagrees with the sum under either decimal mark', async () => {
     const { rows, notes } = await read(`${start}Total;;1.310,00\nValores em reais\n`);
     expect(rows).toHaveLength(2);
     expect(notes).toContain('line 4 DISAGREES: it states 1310.00 for "Saldo", but the rows add up to 300.00');
   });
 
-  it('finds AutoSum and subtotals by their formulas, and not a running sum', async () => {
+  it('the reader detects AutoSum and subtotal rows by their formulas, but keeps rows with a running sum', async () => {
     const sum = (formula: string, value: number): WorkbookCell => ({ formula, value });
     const { rows } = await read(
       await workbookOf([
@@ -122,18 +125,18 @@ describe('layouts', () => {
     ['Nome;Apto\nAna;12 D\n', 'Nome|Apto', 'Ana|12 D'],
     ['[{"dia":"a]\\"","v":[1,{"x":2}]},\n {"dia":"b"}]', 'dia|v', 'a]"|[1,{"x":2}]'],
     ['{\n  "a": 1,\n  "b": [1]\n}\n', 'a|b', '1|[1]'],
-  ])('reads %j', async (text, header, row) => {
+  ])('the reader finds the header and first row of %j', async (text, header, row) => {
     const table = await read(text);
     expect([table.header, table.rows[0]]).toEqual([header, row]);
   });
 
-  it('does not split aligned text at its decimal commas', async () => {
+  it('the reader does not split fixed-width text at its decimal commas', async () => {
     await expect(read('000123   ANA SILVA   10,50\n000124   BIA         20,00\n')).rejects.toThrow(
       'found a fixed-width file',
     );
   });
 
-  it('asks whether a year is a title', async () => {
+  it('the reader requires a header option if a year in the first line could be a title or a value', async () => {
     const text = 'Município;UF;2025\nMaceió;AL;1000\nRecife;PE;2000\n';
     await expect(read(text)).rejects.toThrow(
       'pass --header-line 1 if this line has the titles, or --no-header',
@@ -150,11 +153,11 @@ describe('layouts', () => {
     ['Obj\x01', 'an Avro file'],
     ['[{"a":1},{"a"', 'cut off'],
     ['[{"a":1}}', 'invalid JSON'],
-  ])('refuses %j', async (text, message) => {
+  ])('the reader rejects the unsupported or damaged content %j', async (text, message) => {
     await expect(read(text)).rejects.toThrow(message);
   });
 
-  it('reads a JSON array of many chunks, at a path', async () => {
+  it('the reader reads a nested JSON array that spans many chunks', async () => {
     const items = Array.from({ length: 3_000 }, (_, id) => ({ id, text: `"}],${'é'.repeat(100)}` }));
     const text = JSON.stringify({ links: [{ a: 1 }], data: { items } }, null, 1);
     expect((await read(text, { records: 'data.items' })).rows).toEqual(
@@ -165,7 +168,7 @@ describe('layouts', () => {
 });
 
 describe('workbooks', () => {
-  it('repeats a merged label, and never a merged amount', async () => {
+  it('the reader repeats a merged label in each row, but never a merged amount', async () => {
     const rows = [
       ['Filial', 'Agência', 'Nome', 'Limite'],
       ['Sul', 12, 'Ana', 500],
@@ -176,7 +179,7 @@ describe('workbooks', () => {
     expect(table.notes).toContain('merged numbers in column "Limite" count once');
   });
 
-  it('reads a line break in a cell once, however the XML ends its lines', async () => {
+  it('the reader does not double a line break in a cell if the XML has CRLF line endings', async () => {
     const parts = Object.entries(workbookParts([['a'], ['x_x000D_\ny']]));
     const bytes = await zipOf(
       Object.fromEntries(parts.map(([name, xml]) => [name, xml.replace('\n', '\r\n')])),
@@ -184,7 +187,7 @@ describe('workbooks', () => {
     expect((await read(bytes)).rows).toEqual(['x\r\ny']);
   });
 
-  it('reads failed formulas as null on request', async () => {
+  it('the reader treats formula errors as null if errorsAsNull is set', async () => {
     const bytes = await workbookOf([
       ['id', 'nome', 'taxa'],
       [1, 'Ana', 2],
@@ -196,7 +199,7 @@ describe('workbooks', () => {
     expect(notes).toContain('"#DIV/0!" read as null (first on line 3)');
   });
 
-  it('reads an inline string that also has a value, in a workbook outside xl/', async () => {
+  it('the reader reads an inline string that also has a value, in a workbook stored outside xl/', async () => {
     const parts = Object.entries(workbookParts([['n'], ['12']])).map(([name, xml]) => [
       name.replace('xl/', 'book/'),
       xml.replace('<is><t>12', '<v>12</v>$&'),

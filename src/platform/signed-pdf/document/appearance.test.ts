@@ -87,12 +87,15 @@ describe('a later stamp on a page with a text footer', () => {
     ['text without widths', 'BT /Bare 12 Tf 60 420 Td (Valor: R$ 40.000) Tj ET'],
     ['text in outlines', '110 420 m 115 430 120 430 120 420 c f'],
     ['a drawing of dots', `${dots} f`],
-  ])('is covered on %s, and valid beside it', async (_, content, objects) => {
-    const page = pageWith(content, objects);
-    expect([await codeOf(page, onContent), await codeOf(page, inFreeSpace)]).toEqual(['covered', 'valid']);
-  });
+  ])(
+    'a later stamp gives the code "covered" if it overlaps %s, and "valid" if it is in free space',
+    async (_, content, objects) => {
+      const page = pageWith(content, objects);
+      expect([await codeOf(page, onContent), await codeOf(page, inFreeSpace)]).toEqual(['covered', 'valid']);
+    },
+  );
 
-  test('is covered anywhere on an image that cannot be decoded', async () => {
+  test('a later stamp anywhere on an undecodable image gives the code "covered"', async () => {
     const page = pageWith(wholePage, { 6: imageOf(scan, '/Filter /JBIG2Decode') });
     expect(await codeOf(page, inFreeSpace)).toBe('covered');
   });
@@ -102,7 +105,7 @@ describe('a later stamp on a page with a text footer', () => {
     ['a rounded frame', '90 390 m 290 390 l 300 390 300 400 300 400 c 300 460 l 90 460 l s'],
     ['a line of underscores', 'BT /F1 12 Tf 90 410 Td [(____) -20 (\\137\\137__ ___)] TJ ET'],
     ['the space after a label', 'BT /F1 12 Tf 30 410 Td (Assinatura:) Tj ET'],
-  ])('is valid on %s', async (_, content) => {
+  ])('a later stamp over %s leaves the PDF valid', async (_, content) => {
     expect(await codeOf(pageWith(content), onContent)).toBe('valid');
   });
 });
@@ -112,7 +115,7 @@ describe('the match with the contract', () => {
   const stranger = testAuthority().person('CAIO', '90000030244');
   const signed = signPdf(signPdf(contract, ana), bia, inFreeSpace);
 
-  test('is unknown if a signature that is not valid shows a stamp, before or after the others', async () => {
+  test('the match with the contract is unknown if any signature that is not valid has a visible stamp', async () => {
     const altered = signPdf(signed, ana, onContent);
     altered.write('0', altered.lastIndexOf('1 g 0 0'));
     const first = signPdf(signPdf(contract, stranger, onContent), ana);
@@ -120,7 +123,7 @@ describe('the match with the contract', () => {
       expect((await check(file, contract)).original).toBe('unknown');
   });
 
-  test('holds with valid stamps, an invisible untrusted signature, or a stamp that is part of the contract', async () => {
+  test('a PDF matches the contract despite valid stamps, an invisible untrusted signature, or a stamp that is part of the contract', async () => {
     const stamped = signPdf(contract, stranger, onContent);
     expect((await check(signPdf(signed, stranger), contract)).original).toBe('matches');
     expect((await check(signPdf(stamped, ana, inFreeSpace), stamped)).original).toBe('matches');
