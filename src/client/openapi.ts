@@ -2435,7 +2435,7 @@ export type CreditDecision = {
   unknown: {
     variable: string;
     value: string | number | boolean | null;
-    treatment: 'refer' | 'worst' | 'average' | 'rare';
+    treatment: 'refer' | 'worst' | 'average' | 'rare' | 'outermost';
   }[];
   snapshots: Record<string, string> | null;
   withheld?: string[];

@@ -14,8 +14,10 @@ const reason = ['--reason <text>', 'reason, recorded in the audit trail'] as con
 const versionHelp = 'version number or hash prefix';
 
 const cutOffArgument = (text: string): number | { probability: number } => {
+  if (/^\d+[.,]\d+$/.test(text))
+    throw new InvalidArgumentError('expected whole points, or a probability with its sign, such as 12.5%');
   if (!text.endsWith('%')) return integerOption(0, 2_000)(text);
-  const percent = /^\d+([.,]\d+)?%$/.test(text) ? Number.parseFloat(text.replace(',', '.')) : 0;
+  const percent = /^\d+([.,]\d+)?\s?%$/.test(text) ? Number.parseFloat(text.replace(',', '.')) : 0;
   if (percent > 0 && percent < 100) return { probability: percent / 100 };
   throw new InvalidArgumentError('expected a probability above 0% and below 100%');
 };

@@ -35,7 +35,13 @@ import {
   visibleVersions,
 } from './models.ts';
 import { reportPolicy, validationReport } from './report/validation-report.ts';
-import { NoChampionError, type Requester, requestCutOff, requestPromotion } from './versions/changes.ts';
+import {
+  CutOffUnitError,
+  NoChampionError,
+  type Requester,
+  requestCutOff,
+  requestPromotion,
+} from './versions/changes.ts';
 import { currentRoles, formerChampion, ObjectionsError, promote } from './versions/roles.ts';
 import type { Version } from './versions/versions.ts';
 
@@ -176,6 +182,10 @@ const changeModel = async (
   } catch (error) {
     if (error instanceof ObjectionsError || error instanceof NoChampionError)
       throw new Problem('conflict', error.message);
+    if (error instanceof CutOffUnitError)
+      throw new Problem('validation-failed', error.message, {
+        violations: [{ pointer: '/cutOff', message: 'expected 0, or at least 100 points' }],
+      });
     throw error;
   }
   return modelView(db, principal, model);

@@ -49,8 +49,8 @@ const showCard = (
   onnx
     ? `  ONNX model, trained on applications until ${onnx.learnedUntil}. Inputs:`
     : `  score: ${base} points, plus one bin of each variable`,
-  ...characteristics.flatMap(({ variable, value, bins, unknown }) => [
-    `  ${variable} (IV ${value.toFixed(3)}); an unknown value ${unknown ? unknownWords[unknown] : 'scores as a rare one, or as the average'}`,
+  ...characteristics.flatMap(({ variable, kind, value, bins, unknown }) => [
+    `  ${variable} (IV ${value.toFixed(3)}); an unknown value ${unknown ? unknownWords[unknown] : `scores ${kind === 'number' ? 'in the outermost bin' : 'as a rare one'}, or as the average`}`,
     ...bins.map(
       (bin, at) =>
         `    ${String(bin.points).padStart(5)}  ${binLabel(bins, at, binWords)} (${bin.good} good, ${bin.bad} bad)`,

@@ -9,7 +9,7 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import { newId } from '../../shared/ids.ts';
 import { notifyArea } from '../events.ts';
 import { featureNames } from '../features/declaration.ts';
-import { scoreByOnnx } from '../scorecard/onnx.ts';
+import { scoreByOnnx, withUsualValues } from '../scorecard/onnx.ts';
 import { type Person, type Scored, scoreOf } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
@@ -73,7 +73,7 @@ const evidenceOf = (
   ]);
 
 const scorePerson = async ({ card, onnx }: Artefact, variables: Person): Promise<Scored> =>
-  onnx ? scoreByOnnx(onnx, variables) : scoreOf(card, variables);
+  onnx ? scoreByOnnx(onnx, withUsualValues(onnx, card, variables)) : scoreOf(card, variables);
 
 /**
  * Returns the challenger's score, or null if it lacks a variable or fails, so that it never blocks a

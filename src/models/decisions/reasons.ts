@@ -43,9 +43,9 @@ const sentenceOf = (characteristic: Characteristic, value: Person[string], wordi
   const text = String(value);
   const declared = Object.entries(reasons?.values ?? {}).find(([category]) => fold(category) === fold(text));
   if (declared) return declared[1];
-  if (characteristic.kind === 'number') return rangeSentence(characteristic, Number(value), wording);
   if (characteristic.unknown && isUnknown(characteristic, value))
     return `A informação sobre “${reason}” não foi reconhecida.`;
+  if (characteristic.kind === 'number') return rangeSentence(characteristic, Number(value), wording);
   if (text === 'true' || text === 'false') return `${text === 'true' ? 'Consta' : 'Não consta'} “${reason}”.`;
   return `A informação sobre “${reason}” (${text}) indica um risco maior.`;
 };

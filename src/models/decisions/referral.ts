@@ -3,6 +3,7 @@ import { missingSql, unknownSql } from '../scorecard/score-sql.ts';
 import {
   binOf,
   type Characteristic,
+  isMeasured,
   isUnknown,
   type Person,
   type UnknownPolicy,
@@ -23,11 +24,23 @@ const referralRule = ({ card, approve }: Pick<Artefact, 'card' | 'approve'>): Re
   return { variables, maxMissing: Math.floor(variables.length * (approve.maxMissing ?? 0.5)) };
 };
 
-/** A value that training did not see, and how it was treated. `rare`: it got the points of the rare categories. */
+/**
+ * A value that training did not see, and how it was treated. A version without policies gives it the points of the
+ * `rare` categories, of a number's `outermost` bin, or of the average.
+ */
 export type UnknownValue = {
   readonly variable: string;
   readonly value: NonNullable<Person[string]> | null;
-  readonly treatment: UnknownPolicy | 'rare';
+  readonly treatment: UnknownPolicy | 'rare' | 'outermost';
+};
+
+const undeclaredTreatment = (
+  characteristic: Characteristic,
+  value: Person[string],
+): UnknownValue['treatment'] => {
+  const bin = characteristic.bins[binOf(characteristic, value)];
+  if (bin === undefined || !isMeasured(bin)) return 'average';
+  return characteristic.kind === 'number' ? 'outermost' : 'rare';
 };
 
 export const unknownValues = ({ card }: Pick<Artefact, 'card'>, person: Person): UnknownValue[] =>
@@ -35,8 +48,7 @@ export const unknownValues = ({ card }: Pick<Artefact, 'card'>, person: Person):
     .filter((each) => isUnknown(each, person[each.variable]))
     .map((each) => {
       const value = person[each.variable] ?? null;
-      const undeclared = value !== null && binOf(each, value) >= 0 ? 'rare' : 'average';
-      return { variable: each.variable, value, treatment: each.unknown ?? undeclared };
+      return { variable: each.variable, value, treatment: each.unknown ?? undeclaredTreatment(each, value) };
     });
 
 /** Whether a person must decide: too many values are missing, or an unknown one has the policy `refer`. */

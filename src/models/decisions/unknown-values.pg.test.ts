@@ -2,7 +2,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../../test/models/applicants.ts';
 import { givenVersion } from '../../../test/models/given-version.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
-import { findVersion, readProvenance } from '../versions/versions.ts';
+import { withUsualValues } from '../scorecard/onnx.ts';
+import { findVersion, loadArtefact, readProvenance } from '../versions/versions.ts';
 
 let desk: Awaited<ReturnType<typeof openModelDesk>>;
 const firstModel = async (name, rows) => {
@@ -46,6 +47,8 @@ test.each([
 test.each([
   ['vinculo', 'estagio'],
   ['restricao', null],
+  ['atrasos', -1],
+  ['atrasos', 9_999],
 ])('%s: %j, which training never saw, is named and referred', async (variable, value) => {
   expect(await apply({ renda: 9_000, [variable]: value })).toMatchObject({
     decision: 'refused',
@@ -106,6 +109,98 @@ test('a declared policy scores an unknown value, over HTTP and in a batch alike'
       ]);
     }
   }
+});
+
+test.each([250_000, 9_999, 3_000.55, 0])('an income of %d is ordinary', async (renda) => {
+  expect(await apply({ renda })).toMatchObject({ referred: false, unknown: [] });
+});
+
+test('unseen kinds of number and empty manual bins follow the policy, over HTTP and in a batch alike', async () => {
+  const { declaration } = await readProvenance(desk.db, await findVersion(desk.db, 'x', '1'));
+  const { variables } = declaration;
+  await desk.define({
+    ...declaration,
+    name: 'faixas',
+    variables: {
+      ...variables,
+      atrasos: { ...variables.atrasos, bins: [0, 2, 50], special: [-9], unknown: 'worst' },
+      vinculo: { ...variables.vinculo, bins: [['clt'], ['autonomo'], ['estagio']] },
+    },
+  });
+  await desk.model('train', 'faixas');
+  await desk.model('promote', 'faixas', '1', '--reason', 'first');
+  const cases = [
+    [3, 3_000, 'clt', null, false],
+    [-1, 3_000, 'clt', 'atrasos', false],
+    [-9, 3_000, 'clt', 'atrasos', false],
+    [60, 3_000, 'clt', 'atrasos', false],
+    [3, -1, 'clt', 'renda', true],
+    [3, 9_999_999, 'clt', 'renda', true],
+    [3, 10_000_000, 'clt', null, false],
+    [3, 3_000, 'Estágio', 'vinculo', true],
+  ] as const;
+  const rows = cases.map(
+    ([atrasos, renda, vinculo], id) => `(${id}, ${atrasos}, ${renda}, '${vinculo}', false)`,
+  );
+  const from = `FROM (VALUES ${rows}) t (proposta_id, atrasos, renda, vinculo, restricao)`;
+  await desk.model('score', 'faixas', '--from', from, '--table', 'notas.faixas');
+  const scored = await desk.sql('FROM notas.faixas ORDER BY proposta_id');
+  for (const [at, [atrasos, renda, vinculo, unknown, referred]] of cases.entries()) {
+    const answer = await apply({ atrasos, renda, vinculo }, 'faixas');
+    expect(answer).toMatchObject({ referred, unknown: unknown ? [{ variable: unknown }] : [] });
+    const { pontuacao, desconhecidas, decisao } = scored[at];
+    expect([pontuacao, desconhecidas, decisao === 'encaminhada']).toEqual([answer.score, unknown, referred]);
+    if (unknown !== 'atrasos') continue;
+    expect(answer.score).toBe(scored[0].pontuacao);
+    expect(answer.reasons[0].text).toBe('A informação sobre “Atrasos” não foi reconhecida.');
+  }
+});
+
+test('an imported model gets the usual value in place of an unknown one', async () => {
+  const { card } = await loadArtefact(desk.db, 'x', 1);
+  const person = { atrasos: -1, renda: 250_000, vinculo: 'estagio', restricao: null };
+  expect(withUsualValues({ usual }, card, person)).toEqual({ ...usual, renda: 250_000 });
+});
+
+test('a percentage without its sign does not become a cut-off in points', async () => {
+  const cutOff = (text) => desk.model('cut-off', 'faixas', text, '--reason', 'x');
+  await expect(cutOff('12')).rejects.toThrow('would approve everybody. For a default probability, write 12%');
+  const { status } = await desk.call('POST', '/v1/models/faixas/cut-off', {
+    as: await desk.token('CRD01', 'models:write'),
+    body: { cutOff: 12, reason: 'x' },
+  });
+  expect(status).toBe(422);
+  expect((await cutOff('12 %')).maxProbability).toBeCloseTo(0.12, 1);
+  expect(await cutOff('0')).toMatchObject({ cutOff: 0 });
+  const { declaration } = await readProvenance(desk.db, await findVersion(desk.db, 'x', '1'));
+  await desk.define({ ...declaration, name: 'doze', approve: { from: 12 }, promote: 'gate' });
+  expect(await desk.model('train', 'doze')).toMatchObject({
+    role: null,
+    objections: [expect.stringContaining('write `maxProbability: 0.12`')],
+  });
+});
+
+test('a stored version scores an unseen kind of number as before, and names it', async () => {
+  const bin = (range, points, good = 9) => ({ ...range, points, good, bad: good, woe: points });
+  const missing = bin({ missing: true }, 0, 0);
+  const characteristics = Object.entries({
+    atrasos: [bin({ upTo: 0 }, 10), bin({ upTo: 90 }, -20), bin({ upTo: null }, 0, 0), missing],
+    saldo: [bin({ upTo: -50 }, -5), bin({ upTo: null }, 5), missing],
+  }).map(([variable, bins]) => ({ variable, kind: 'number', weight: -1, value: 1, bins }));
+  await givenVersion(desk.db, {
+    model: 'antigo',
+    card: { base: 560, characteristics },
+    approve: { from: 550 },
+  });
+  await desk.model('promote', 'antigo', '1', '--reason', 'first');
+  expect(await desk.apply('antigo', { atrasos: -1, saldo: -9_000 })).toMatchObject({
+    score: 565,
+    decision: 'approved',
+    unknown: [{ variable: 'atrasos', value: -1, treatment: 'outermost' }],
+  });
+  expect((await desk.apply('antigo', { atrasos: 400, saldo: 1e6 })).unknown).toEqual([
+    { variable: 'atrasos', value: 400, treatment: 'average' },
+  ]);
 });
 
 test('a stored version reads other spellings as the worst known one, and names what it does not know', async () => {

@@ -59,10 +59,14 @@ export const decisionSchema = z
       .describe('What holds after the review, if any. `pending`: a referral awaits its answer.'),
     unknown: z
       .array(
-        z.object({ variable: z.string(), value, treatment: z.enum(['refer', 'worst', 'average', 'rare']) }),
+        z.object({
+          variable: z.string(),
+          value,
+          treatment: z.enum(['refer', 'worst', 'average', 'rare', 'outermost']),
+        }),
       )
       .describe(
-        'Values that the version did not see in training. `rare`: scored as the rare categories are.',
+        'Values that the version did not see in training. `rare`: scored as the rare categories are. `outermost`: scored in the first or last bin of a number.',
       ),
     snapshots: z
       .record(z.string(), z.string())

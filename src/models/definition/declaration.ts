@@ -25,7 +25,7 @@ const variable = z.strictObject({
     })
     .optional(),
   /**
-   * How to treat a category that training did not see, or a missing value if training had too few: `refer`
+   * How to treat a value that training did not see, or a missing value if training had too few: `refer`
    * the application to a person (default), or score the value as the `worst` bin or as the `average`
    * applicant.
    */

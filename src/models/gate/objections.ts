@@ -1,6 +1,7 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { redefinedFeatures } from '../features/rivals.ts';
+import { looksLikePercentage } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import { readValidation, type Validation } from '../training/validation.ts';
@@ -22,6 +23,13 @@ export type Candidacy = {
   readonly pairing: Pairing | undefined;
 };
 
+const cutOffObjections = ({ approve: { from, maxProbability } }: Artefact): string[] =>
+  maxProbability === undefined && looksLikePercentage(from)
+    ? [
+        `its cut-off of ${from} points approves everybody: for ${from} %, write \`maxProbability: ${from / 100}\` instead of \`from\``,
+      ]
+    : [];
+
 /** Everything that the gate has against a version; none means that it passes. */
 export const objectionsTo = ({
   artefact,
@@ -31,6 +39,7 @@ export const objectionsTo = ({
   pairing,
 }: Candidacy): string[] => [
   ...variableObjections(artefact, declaration, evaluation),
+  ...cutOffObjections(artefact),
   ...(validation ? fairnessObjections(validation, artefact.approve.from) : []),
   ...gate({
     evaluation,

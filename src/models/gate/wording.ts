@@ -27,6 +27,10 @@ const patterns: readonly (readonly [RegExp, (...parts: string[]) => string])[] =
     /^it is not better than the champion beyond chance: AUC (\S+) against (\S+)/,
     (now, before) => `Não é melhor do que a versão que decide: AUC ${comma(now)}, contra ${comma(before)}.`,
   ],
+  [
+    /^its cut-off of (\d+) points approves everybody/,
+    (points) => `O corte de ${points} pontos aprova todas as propostas.`,
+  ],
   [/^(\S+) looks like an identifier/, (variable) => `${variable} parece um identificador.`],
   [
     /^(\S+) predicts too well/,

@@ -34,6 +34,12 @@ export const calibrate = (
 export const probabilityOf = ({ intercept, slope }: Calibration, score: number): number =>
   1 / (1 + Math.exp(-intercept - slope * score));
 
+/**
+ * Whether a cut-off in points can only be a percentage without its sign. No applicant scores below 100, and 0 is the
+ * way to approve everybody.
+ */
+export const looksLikePercentage = (cutOff: number): boolean => cutOff > 0 && cutOff < 100;
+
 /** The lowest score whose probability of default is at most `probability`. */
 export const cutOffFor = ({ intercept, slope }: Calibration, probability: number): number =>
   Math.ceil((Math.log(probability / (1 - probability)) - intercept) / slope - 1e-9);

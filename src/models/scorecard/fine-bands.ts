@@ -18,7 +18,7 @@ export type FineBands = {
   /** The counts of each special code. These applicants are in no band. */
   readonly special: readonly (Band & { readonly special: number })[];
   readonly missing: Band;
-  readonly reading?: Pick<Characteristic, 'rare' | 'spellings'>;
+  readonly reading?: Pick<Characteristic, 'rare' | 'range' | 'spellings'>;
 };
 
 /** How a variable is to be binned. See the definition's fields of the same names. */
@@ -137,6 +137,17 @@ const countCodes = async (
   }));
 };
 
+const rangeOf = async (
+  { connection, relation }: Sample,
+  value: string,
+): Promise<Pick<Characteristic, 'range'>> => {
+  const [row] = await allRows(
+    connection,
+    `SELECT min(${value}) AS menor, max(${value}) AS maior FROM ${relation}`,
+  );
+  return typeof row?.['menor'] === 'number' ? { range: [row['menor'], Number(row['maior'])] } : {};
+};
+
 const bandsOfNumbers = async (
   sample: Sample,
   variable: BinnedVariable,
@@ -162,6 +173,7 @@ const bandsOfNumbers = async (
     bands: [...edges, null].map((upTo, at) => bandOf(counted(at), { upTo })),
     special: await countCodes(sample, value, codes),
     missing,
+    ...(algorithm > 2 && { reading: await rangeOf(ordinary, value) }),
   };
 };
 

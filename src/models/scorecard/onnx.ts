@@ -1,5 +1,12 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { type Person, pointsOfOdds, type Scored, type VariableKind } from './scorecard.ts';
+import {
+  isUnknown,
+  type Person,
+  pointsOfOdds,
+  type Scorecard,
+  type Scored,
+  type VariableKind,
+} from './scorecard.ts';
 
 /** An externally trained model in ONNX format. */
 export type OnnxModel = {
@@ -141,6 +148,21 @@ export const openOnnx = async (
       );
     return people.map((_, at) => pointsOfChance(Number(answer?.data[(at + 1) * width - 1])));
   };
+};
+
+/**
+ * An applicant with the usual value in place of each unknown one that has a policy. The model has no bin for the
+ * average, and a linear one gives no probability for a missing value.
+ */
+export const withUsualValues = (
+  { usual }: Pick<OnnxModel, 'usual'>,
+  card: Scorecard,
+  person: Person,
+): Person => {
+  const unknown = card.characteristics.filter(
+    (each) => each.unknown && isUnknown(each, person[each.variable]),
+  );
+  return { ...person, ...Object.fromEntries(unknown.map(({ variable }) => [variable, usual[variable]])) };
 };
 
 /** The opened models, cached for as long as their version stays in memory. */

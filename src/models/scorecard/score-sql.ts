@@ -1,11 +1,12 @@
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import {
   type Characteristic,
-  knowsMissing,
+  isMeasured,
   type Scorecard,
   unknownPoints,
   type VariableKind,
 } from './scorecard.ts';
+import { fillerCodes, unseenKinds } from './unseen-numbers.ts';
 
 /**
  * Returns a SQL double with exactly this value. JavaScript's shortest decimal form parses back to the same
@@ -24,25 +25,41 @@ export const valueSql = (column: string, kind: VariableKind): string => {
     : `CASE WHEN isfinite(CAST(${name} AS DOUBLE)) THEN CAST(${name} AS DOUBLE) END`;
 };
 
-type Binned = Pick<Characteristic, 'variable' | 'kind' | 'bins' | 'rare' | 'spellings'>;
+type Binned = Pick<Characteristic, 'variable' | 'kind' | 'bins' | 'rare' | 'range' | 'spellings'>;
 
 /**
- * The values that a lookup expression returns: for each bin index, for a rare category, and for an unknown
- * one.
+ * The values that a lookup expression returns: for each bin index, for a rare category, for an unknown
+ * one, and for a number of an unseen kind (default: that of its bin).
  */
-type Results = { readonly bin: (at: number) => number; readonly rare: number; readonly unknown: number };
+type Results = {
+  readonly bin: (at: number) => number;
+  readonly rare: number;
+  readonly unknown: number;
+  readonly unseen?: number | undefined;
+};
 
-const numberSql = ({ variable, bins }: Binned, { bin: give }: Results): string => {
+/** `isOfUnseenKind` as SQL. */
+const unseenKindSql = (characteristic: Binned, value: string): string => {
+  const { negative, positive, codesAbove } = unseenKinds(characteristic);
+  const isCode = `abs(${value}) > ${doubleSql(codesAbove)} AND list_contains([${fillerCodes.join(', ')}]::DOUBLE[], abs(${value}))`;
+  return [...(negative ? [`${value} < 0`] : []), ...(positive ? [`${value} > 0`] : []), `(${isCode})`].join(
+    ' OR ',
+  );
+};
+
+const numberSql = (characteristic: Binned, { bin: give, unseen }: Results): string => {
+  const { variable, bins } = characteristic;
   const value = `CAST(${quoteName(variable)} AS DOUBLE)`;
   const codes = bins.flatMap((bin, at) =>
     'special' in bin ? [`WHEN ${value} = ${doubleSql(bin.special)} THEN ${give(at)}`] : [],
   );
+  const kinds = unseen === undefined ? [] : [`WHEN ${unseenKindSql(characteristic, value)} THEN ${unseen}`];
   const ranges = bins.flatMap((bin, at) =>
     'upTo' in bin
       ? [`WHEN ${bin.upTo === null ? 'true' : `${value} <= ${doubleSql(bin.upTo)}`} THEN ${give(at)}`]
       : [],
   );
-  return `CASE WHEN ${value} IS NULL OR NOT isfinite(${value}) THEN ${give(bins.length - 1)} ${[...codes, ...ranges].join(' ')} END`;
+  return `CASE WHEN ${value} IS NULL OR NOT isfinite(${value}) THEN ${give(bins.length - 1)} ${[...codes, ...kinds, ...ranges].join(' ')} END`;
 };
 
 /**
@@ -83,11 +100,9 @@ export const binSql = (characteristic: Binned): string => {
 
 /** `isUnknown` as SQL. */
 export const unknownSql = (characteristic: Binned): string => {
-  const { variable, kind, bins } = characteristic;
-  const missing = !knowsMissing(characteristic);
-  if (kind === 'number') return missing ? `(${valueSql(variable, kind)} IS NULL)` : 'false';
-  const bin = (at: number): number => Number(missing && at === bins.length - 1);
-  return `(${categorySql(characteristic, { bin, rare: 0, unknown: 1 })} = 1)`;
+  const measured = characteristic.bins.map(isMeasured);
+  const bin = (at: number): number => Number(!measured[at]);
+  return `(${lookupSql(characteristic, { bin, rare: 0, unknown: 1, unseen: 1 })} = 1)`;
 };
 
 /** Whether a row has no value, as SQL. */
@@ -103,10 +118,14 @@ export const missingSql = ({ variable, kind, spellings = [] }: Binned): string =
 export const pointsSql = (characteristic: Characteristic): string => {
   const { bins } = characteristic;
   const fixed = unknownPoints(characteristic);
-  const missing = knowsMissing(characteristic) ? undefined : fixed;
   const rare = bins[rareBin(characteristic)]?.points ?? 0;
-  const bin = (at: number): number => (at === bins.length - 1 ? missing : undefined) ?? bins[at]?.points ?? 0;
-  return lookupSql(characteristic, { bin, rare, unknown: fixed ?? rare });
+  const points = bins.map((bin) => (isMeasured(bin) ? bin.points : (fixed ?? bin.points)));
+  return lookupSql(characteristic, {
+    bin: (at) => points[at] ?? 0,
+    rare,
+    unknown: fixed ?? rare,
+    unseen: fixed,
+  });
 };
 
 /** The score as SQL: the same whole number as `scoreOf`. */

@@ -1,4 +1,5 @@
-import type { Band } from './counts.ts';
+import { type Band, peopleOf } from './counts.ts';
+import { isOfUnseenKind } from './unseen-numbers.ts';
 
 export type VariableKind = 'number' | 'category';
 
@@ -36,6 +37,8 @@ export type Characteristic = {
   readonly unknown?: UnknownPolicy;
   /** The categories of the training data that no bin names. Absent before algorithm 3. */
   readonly rare?: readonly string[];
+  /** The lowest and highest number of the training data, without special codes. Absent before algorithm 3. */
+  readonly range?: readonly [min: number, max: number];
   /**
    * Variant spellings, each with its category (null means missing). SQL needs them because it compares text
    * exactly.
@@ -87,18 +90,22 @@ export const binOf = ({ kind, bins }: Characteristic, value: Person[string]): nu
 export const namedCategories = ({ bins }: Pick<Characteristic, 'bins'>): string[] =>
   bins.flatMap((bin) => ('values' in bin ? bin.values.filter((value) => value !== null) : []));
 
-/** Whether training had enough missing values to measure their risk. */
-export const knowsMissing = ({ bins }: Pick<Characteristic, 'bins'>): boolean => bins.at(-1)?.woe !== 0;
+/** Whether training measured a bin's risk. A manual bin may be empty, and a code or missing values too rare. */
+export const isMeasured = (bin: Bin): boolean =>
+  'missing' in bin || 'special' in bin ? bin.woe !== 0 : peopleOf(bin) > 0;
 
 /**
- * Whether a value is an unseen category, or is missing although training had too few missing values.
+ * Whether a value is an unseen category, a number of an unseen kind, or in a bin that training did not measure.
  * `unknownSql` is the SQL equivalent.
  */
 export const isUnknown = (characteristic: Characteristic, value: Person[string]): boolean => {
   const { kind, bins, rare = [] } = characteristic;
-  if (binOf(characteristic, value) === bins.length - 1) return !knowsMissing(characteristic);
+  const bin = bins[binOf(characteristic, value)];
+  if (bin === undefined || !isMeasured(bin)) return true;
+  if ('missing' in bin || 'special' in bin) return false;
+  if (kind === 'number') return isOfUnseenKind(characteristic, Number(value));
   const text = String(value);
-  return kind === 'category' && !namedCategories(characteristic).includes(text) && !rare.includes(text);
+  return !namedCategories(characteristic).includes(text) && !rare.includes(text);
 };
 
 /** The points of an unknown value; undefined if it keeps those of the bin that it falls in. */

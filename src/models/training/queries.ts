@@ -128,7 +128,7 @@ export const readWithKey = async (
   );
   if (row?.['iguais'] !== true)
     throw new ExpectedError(
-      `${part}: ${key} is a personal column. Select it, but do not filter or join by it, and use another column as ${id}.`,
+      `${part}: ${key} is a personal column. Select it, but do not filter or join by it, and use another column as ${id === key ? '--key' : id}.`,
     );
   return {
     columns: clear.columns,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
-import { scorePeopleBy } from '../scorecard/onnx.ts';
+import { scorePeopleBy, withUsualValues } from '../scorecard/onnx.ts';
 import { scoreSql } from '../scorecard/score-sql.ts';
 import type { Person, Scorecard } from '../scorecard/scorecard.ts';
 import { readPerson, withSpellings } from '../scorecard/spelling.ts';
@@ -51,7 +51,9 @@ export const scoresOf = async (
       `SELECT _chave, ${columns} FROM ${people} WHERE rowid >= ${from} AND rowid < ${from + batchSize}`,
     );
     if (rows.length === 0) break;
-    const read = (rows as Person[]).map((row) => (exact ? row : readPerson(stored, row)));
+    const read = (rows as Person[]).map((row) =>
+      exact ? row : withUsualValues(onnx, stored, readPerson(stored, row)),
+    );
     for (const [at, points] of (await score(read)).entries()) {
       appender.appendVarchar(String(rows[at]?.['_chave']));
       appender.appendInteger(points);

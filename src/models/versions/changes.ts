@@ -3,7 +3,7 @@ import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { judge } from '../gate/objections.ts';
-import { cutOffFor } from '../scorecard/calibration.ts';
+import { cutOffFor, looksLikePercentage } from '../scorecard/calibration.ts';
 import { approveChange, type ModelChange, needsTwoPeople } from './approvals.ts';
 import { loadWithCutOff, storeCutOff } from './cut-off.ts';
 import { currentRoles, lockRoles, ObjectionsError, type Promote, promote } from './roles.ts';
@@ -79,13 +79,25 @@ export class NoChampionError extends ExpectedError {
   }
 }
 
-/** Sets the lowest score, or the highest probability of default, that the champion approves, without retraining. @throws NoChampionError */
+export class CutOffUnitError extends ExpectedError {
+  constructor(cutOff: number) {
+    super(
+      `A cut-off of ${cutOff} points would approve everybody. For a default probability, write ${cutOff}% (over HTTP, maxProbability: ${cutOff / 100}). To approve everybody, write 0.`,
+    );
+  }
+}
+
+/**
+ * Sets the lowest score, or the highest probability of default, that the champion approves, without retraining.
+ * @throws NoChampionError, CutOffUnitError
+ */
 export const requestCutOff = async (
   tx: Tx,
   model: string,
   wanted: number | { readonly probability: number },
   request: Requester,
 ): Promise<ChangeStatus> => {
+  if (typeof wanted === 'number' && looksLikePercentage(wanted)) throw new CutOffUnitError(wanted);
   await lockRoles(tx, model);
   const { champion } = await currentRoles(tx, model);
   if (champion === undefined) throw new NoChampionError(model);
