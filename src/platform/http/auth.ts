@@ -151,8 +151,6 @@ export type TrustedIssuer = RightsRules & {
 
 /** Cognito's access tokens have no `aud`: their client id takes its place. */
 const checkAudience = (payload: JWTPayload, { audience, preset }: TrustedIssuer): void => {
-  const { isAccessToken }: Preset = presets[preset ?? 'generic'];
-  if (!isAccessToken(payload)) throw refused('it is not an access token');
   const found = [payload.aud ?? [], preset === 'cognito' ? String(payload.client_id) : []].flat();
   const expected = [audience].flat();
   if (!found.some((name) => expected.includes(name)))
@@ -193,6 +191,9 @@ export const openVerifier = (
           'EdDSA',
         ],
       });
+      const { isAccessToken }: Preset = presets[found.trusted.preset ?? 'generic'];
+      // A session holds what the issuer returned as its access token. Dex gives that the claims of an ID token.
+      if (!session && !isAccessToken(payload)) throw refused('it is not an access token');
       checkAudience(payload, found.trusted);
       const rights = rightsOf(payload, found.trusted, session);
       if (!rights) throw refused('it has no client_id claim');

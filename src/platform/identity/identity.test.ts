@@ -279,6 +279,23 @@ it.each<JWTPayload>([{ nonce: 'n' }, { at_hash: 'h', azp: aud }, { typ: 'ID' }, 
   },
 );
 
+it("accepts a session's access token that has the claims of an ID token, as Dex issues it", async () => {
+  const claims = { aud, sub: uuid, at_hash: 'h', nonce: 'n', groups: ['reader'] };
+  expect(hasScope(await principalOf(claims, { roles }, { session: true }), 'orders:read')).toBe(true);
+  await expect(principalOf(claims, { roles })).rejects.toThrow('not an access token');
+});
+
+it.each<[object, JWTPayload]>([
+  [{ preset: 'entra' }, { azp: app, oid: uuid, scp: 'read', nonce: 'n' }],
+  [{ preset: 'okta', claims: { client: 'client_id' } }, { client_id: '0oa9' }],
+])('with %j, accepts the access token %j', async (entry, claims) => {
+  const principal = await principalOf(
+    { aud, sub: 'x1Qp', groups: ['reader'], ...claims },
+    { ...entry, roles },
+  );
+  expect(hasScope(principal, 'orders:read')).toBe(true);
+});
+
 it('accepts an access token that repeats the nonce', async () => {
   const principal = await principalOf({ aud, azp: 'web', sub: uuid, nonce: 'n', scope: 'orders:read' });
   expect(hasScope(principal, 'orders:read')).toBe(true);

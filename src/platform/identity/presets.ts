@@ -70,7 +70,9 @@ export const presets = {
       names: ['preferred_username', 'upn', 'email'],
     },
     personEvidence: firstPresent('scp'),
-    isAccessToken: ({ azp, appid, nonce }) => (azp ?? appid) !== undefined && nonce === undefined,
+    // An access token may repeat the sign-in's `nonce`, but an ID token never has `scp`.
+    isAccessToken: ({ azp, appid, nonce, scp }) =>
+      (azp ?? appid) !== undefined && (nonce === undefined || scp !== undefined),
   },
   okta: {
     // `sub` is the login, which can change.
@@ -82,7 +84,7 @@ export const presets = {
       names: ['sub', 'email'],
     },
     personEvidence: firstPresent('uid'),
-    isAccessToken: ({ cid }) => cid !== undefined,
+    isAccessToken: ({ cid, client_id }) => (cid ?? client_id) !== undefined,
   },
   auth0: {
     claims: { ...standard, roles: ['permissions'] },
