@@ -69,6 +69,15 @@ describe('the API client', () => {
     expect(error.message).toContain('/power: unknown power');
   });
 
+  it('throws a conflict with its reason', async () => {
+    const problem = { type: '/problems/conflict', title: 'Conflict', status: 409, reason: 'already_decided' };
+    const { call } = await serve(reply(409, 'application/problem+json', JSON.stringify(problem)));
+    await expect(call('GET /v1/orders')).rejects.toMatchObject({
+      type: 'conflict',
+      reason: 'already_decided',
+    });
+  });
+
   it("throws a proxy's page as an unknown problem", async () => {
     const { call } = await serve(reply(503, 'text/html', '<h1>down</h1>', { 'retry-after': '7' }));
     await expect(call('GET /v1/orders')).rejects.toMatchObject({

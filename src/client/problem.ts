@@ -7,6 +7,7 @@ const problemSchema = z.object({
   type: z.string(),
   title: z.string(),
   detail: z.string().optional(),
+  reason: z.string().optional(),
   requestId: z.string().optional(),
   violations: z.array(z.object({ pointer: z.string(), message: z.string() })).optional(),
 });
@@ -25,6 +26,8 @@ export class ApiError extends Error {
   readonly status: number;
   /** The stable problem type, such as `not-found`; `unknown` if the body is not Lastro's, such as a proxy's page. */
   readonly type: string;
+  /** The stable cause of some problems, such as `already_decided` for a `conflict` of an order. */
+  readonly reason?: string | undefined;
   readonly violations: readonly Violation[];
   /** Identifies the request in the server's logs. */
   readonly requestId: string | undefined;
@@ -38,6 +41,7 @@ export class ApiError extends Error {
     super([summary, ...violations.map(({ pointer, message }) => `  ${pointer}: ${message}`)].join('\n'));
     this.status = response.status;
     this.type = problem?.type.split('/').at(-1) ?? 'unknown';
+    this.reason = problem?.reason;
     this.violations = violations;
     this.requestId = problem?.requestId;
     const seconds = Number(response.headers.get('retry-after') ?? Number.NaN);

@@ -64,6 +64,8 @@ describe('the OpenAPI document', () => {
     expect(JSON.stringify(document)).not.toMatch(/Default Response|"items":false|\{\*\}/);
     expect(document).toHaveProperty('webhooks.message.post.requestBody');
     expect(document).toHaveProperty('webhooks.test.post.requestBody');
+    expect(document).toHaveProperty('webhooks.report.post.requestBody');
+    expect(document).toHaveProperty('components.schemas.Problem.properties.reason');
   });
 
   it("allows unknown fields in responses, but not in requests or in this release's own output", () => {

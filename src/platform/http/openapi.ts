@@ -66,6 +66,11 @@ const problemSchema = {
     title: { type: 'string' },
     status: { type: 'integer' },
     detail: { type: 'string', description: 'What went wrong and how to fix it.' },
+    reason: {
+      type: 'string',
+      description:
+        'The stable cause of some problems, such as `already_decided` for a `conflict` of an order.',
+    },
     requestId: { type: 'string' },
     violations: {
       type: 'array',
@@ -252,6 +257,43 @@ const testWebhook = {
   responses: { '2XX': messageWebhook.responses['2XX'] },
 };
 
+const reportProperties = {
+  type: { type: 'string', description: '`report.completed` or `report.failed`.' },
+  id: { type: 'string' },
+  reportId: { type: 'string' },
+  kind: { type: 'string' },
+  rows: { type: ['integer', 'null'] },
+  bytes: { type: ['integer', 'null'] },
+  sha256: { type: ['string', 'null'] },
+  expiresAt: { type: ['string', 'null'], format: 'date-time' },
+  failure: {
+    type: ['object', 'null'],
+    required: ['reason', 'message'],
+    properties: { reason: { type: 'string' }, message: { type: 'string' } },
+  },
+  link: { type: 'string', description: "The report's URL in this API." },
+  endedAt: { type: 'string', format: 'date-time' },
+};
+
+const reportMessageSchema = {
+  type: 'object',
+  required: Object.keys(reportProperties),
+  properties: reportProperties,
+};
+
+const reportWebhook = {
+  ...messageWebhook,
+  operationId: 'receiveReportMessage',
+  summary: 'Receive the outcome of a report at its notify.callbackUrl',
+  requestBody: { required: true, content: { 'application/json': { schema: reportMessageSchema } } },
+};
+
+const webhooks = {
+  message: { post: messageWebhook },
+  report: { post: reportWebhook },
+  test: { post: testWebhook },
+};
+
 /** The document as clients get it: responses are described and open to additions, and every parameter has a usable name. */
 const asContract = (document: Document): object => {
   const bodies: JsonSchema[] = [];
@@ -273,7 +315,7 @@ const asContract = (document: Document): object => {
   return {
     ...document,
     paths: Object.fromEntries(paths),
-    ...(schemas.Message && { webhooks: { message: { post: messageWebhook }, test: { post: testWebhook } } }),
+    ...(schemas.Message && { webhooks }),
   };
 };
 
