@@ -4,7 +4,7 @@ import { readCatalogue } from '../platform/privacy/catalogue.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
 import { openDatabase, schema } from './database/open-database.ts';
 
-/** The place of the members' documents, as an erasure lists it. */
+/** The table and column that store the members' documents, as named in an erasure report. */
 export const membersColumn = { table: `${schema}.consorciado`, column: 'documento' } as const;
 
 /**

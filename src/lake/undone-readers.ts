@@ -31,7 +31,8 @@ const findAbandoned = async (
     ...(metadata['metadata-log'] ?? []).map((each) => each['metadata-file']),
   ];
   const own = new Set(locations.map((location) => keyOf(store, location)));
-  // The log forgets old versions. Those are this history's own too.
+  // The metadata log drops old versions. Files older than its first entry also belong to the restored
+  // history.
   const from = Math.max(+since, metadata['metadata-log']?.[0]?.['timestamp-ms'] ?? 0);
   let last: { key: string; lastModified: Date } | undefined;
   for await (const object of store.list(folder)) {
@@ -52,7 +53,7 @@ const nullIfMissing = (error: unknown): null => {
   throw error;
 };
 
-/** Those who are among both. */
+/** Returns the intersection of two sets of readers. */
 const commonReaders = (one: Readers, other: Readers): Readers => {
   if (one === 'lake' || other === 'admin') return other;
   if (other === 'lake' || one === 'admin') return one;
@@ -62,7 +63,10 @@ const commonReaders = (one: Readers, other: Readers): Readers => {
 
 const strictness = { clear: 0, masked: 1, hidden: 2 };
 
-/** The properties that mask or hide again the columns that `later` does, and end a declassification that it had ended. */
+/**
+ * Returns the table properties needed to re-apply the masks in `later`, and to end a declassification that
+ * `later` no longer has.
+ */
 const missingProtection = (
   { properties }: TableMetadata,
   later: TableMetadata,
@@ -81,7 +85,7 @@ const missingProtection = (
   };
 };
 
-/** A table's metadata as the restore left it, before any process narrowed it. */
+/** Returns a table's metadata as of the restore, before any process restricted its readers. */
 const restoredMetadata = async ({ store }: Lake, { metadata }: Table, at: Date): Promise<TableMetadata> => {
   const restored = metadata['metadata-log']?.findLast((each) => each['timestamp-ms'] <= +at);
   return restored && metadata['last-updated-ms'] > +at

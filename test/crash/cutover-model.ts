@@ -60,11 +60,11 @@ const openWorld = async () => {
   const targets = await Promise.all(
     ['staging', 'production'].map(async (name) => ({
       ...{ name, database: await testDatabase() },
-      /** `--switch` has run, and no return was confirmed since. */
+      /** Whether `--switch` has run with no return to the source confirmed since. */
       isLive: false,
-      /** Rows that applications wrote since then. */
+      /** The rows that applications wrote to the target after the switch. */
       written: [] as string[],
-      /** Queries that must keep returning a row. */
+      /** Queries for objects that the migration did not create. Each must keep returning a row. */
       foreign: [] as string[],
     })),
   );
@@ -119,7 +119,10 @@ const writeSource = (world: World, chance: Random): Promise<unknown> => {
     : insertRow(world, chance, world.server.pool, 'dbo');
 };
 
-/** Runs a command, which dies at its `dieAt`-th query or fault point unless that is 0. Undefined if it did not succeed. */
+/**
+ * Runs a command and kills it at its `dieAt`-th query or failpoint, or never if `dieAt` is 0. Returns
+ * undefined if the command did not succeed.
+ */
 const attempt = async <Result>(
   world: World,
   { installation, target }: Place,
@@ -205,7 +208,7 @@ const steps: Readonly<Record<string, Step>> = {
     );
     if (done && 'removed' in done.result) world.counts.removals += Math.sign(done.result.removed.length);
     if (!done || 'removed' in done.result || chance() < 0.3) return;
-    // A script that has run before fails on its first key.
+    // A script that has already run fails on its first duplicate key.
     await world.server
       .run(done.result.statements.join('\n'))
       .catch((error) => expect(error).toMatchObject({ code: '23505' }));
@@ -247,7 +250,7 @@ const checkInvariants = async ({ server, targets, state }: World): Promise<void>
   }
 };
 
-/** Whatever happened, the documented steps lead to a new cutover. */
+/** Checks that the documented recovery steps lead to a new cutover from any state. */
 const checkRecovery = async (world: World, place: Place): Promise<void> => {
   for (const target of world.targets) {
     const giveUp = (deps: ValidateDeps) => confirmReturn(deps, { ...world.request, discardChanges: true });
@@ -259,8 +262,9 @@ const checkRecovery = async (world: World, place: Place): Promise<void> => {
 };
 
 /**
- * In a random sequence, the switch never runs on a target that differs from the source, no row written after a cutover is
- * lost, and nothing that the migration did not create is dropped. Returns how often the interesting cases occurred.
+ * Runs a random command sequence and checks that the switch never runs on a target that differs from the
+ * source, that no row written after a cutover is lost, and that only objects created by the migration are
+ * dropped. Returns how often the interesting cases occurred.
  */
 export const checkCutoverModel = async (seed: number, length: number): Promise<World['counts']> => {
   const chance = random(seed);

@@ -40,14 +40,20 @@ const start = async (service: 'api' | 'worker', count: number): Promise<void> =>
 const stop = (service: 'api' | 'worker'): Promise<unknown> =>
   Promise.all(running[service].splice(0).map((process) => process.stop()));
 
-/** Every change of an alert, as `Name state`. The log has them also while the database is down. */
+/**
+ * Returns every alert transition as `Name state`. Reads the logs, which are written even while the database
+ * is down.
+ */
 const alerts = (): string[] =>
   logs.flat().flatMap((line) => {
     const { alert, state } = line.includes('"alertId"') ? JSON.parse(line) : {};
     return alert ? [`${alert} ${state}`] : [];
   });
 
-/** Orders of a stored area, whose signers get e-mail, alternate with orders that need the partners. */
+/**
+ * Places one order a second, alternating between an area with stored mandates, whose signers get e-mail, and
+ * one that needs the partners.
+ */
 const placeOrders = async (signal: AbortSignal): Promise<void> => {
   for (let count = 0; !signal.aborted; count++) {
     const body = count % 2 === 0 ? orderBody(companies.other) : orderOf('joint');

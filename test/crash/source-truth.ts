@@ -5,7 +5,8 @@ import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { backfillWindows } from '../../src/pipelines/due-windows.ts';
 import { jsonResponse, type PipelineFixture, type TestApi } from '../services/pipelines.ts';
 
-// A simulated feed of changes with its own truth. The model knows nothing of fetches: it reads the feed in order.
+// A simulated change feed with a reference model of the expected result. The model ignores how data is
+// fetched and reads the feed in order.
 
 const days = 5;
 
@@ -31,7 +32,10 @@ const scenario = fc.record({
   order: fc.constantFrom('oldest', 'newest', 'mixed'),
   lookback: fc.integer({ min: 0, max: 2 }),
   span: fc.integer({ min: 1, max: 3 }),
-  /** Days are loaded in this order, so some leave holes and some are repeated. Then all that is due is loaded. */
+  /**
+   * The order in which days are loaded, so some are skipped and some repeated. All days still due are loaded
+   * afterwards.
+   */
   loads: fc.array(
     fc.record({
       day: fc.integer({ min: 0, max: days - 1 }),
@@ -190,7 +194,9 @@ const check = async (fixture: PipelineFixture, drawn: Scenario): Promise<void> =
   expect(await periods()).toEqual(merged);
 };
 
-/** After every run, silver and its history equal the source's truth for the days that were loaded. */
+/**
+ * Checks that after every run, silver and its history match the reference model for the days loaded so far.
+ */
 export const silverEqualsTruth = (fixture: PipelineFixture, numRuns: number, seed: number): Promise<void> =>
   fc.assert(
     fc.asyncProperty(scenario, (drawn) => check(fixture, drawn)),

@@ -8,7 +8,10 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { makeCertificates } from '../services/certificates.ts';
 import { startExamplePartner } from '../services/example-partner.ts';
 
-/** The pipeline reads from the bank's server, so a run succeeds only if its process trusts the bank's authority. */
+/**
+ * The source of a pipeline that reads from the bank's server, so a run succeeds only if its process trusts
+ * the bank's certificate authority.
+ */
 const pipeline = (url: string): string => `import { definePipeline } from 'lastro';
 export default definePipeline({
   name: 'fees',
@@ -36,7 +39,7 @@ const identity = `issuers:
       credit-system: { scopes: [admin], areas: [CRD01] }
 `;
 
-/** The stored rule asks for one director. Only the partner's asks for two. */
+/** The stored mandate requires one director, whereas the partner's rule requires two. */
 const mandates = `areas:
   - { id: CRD01, name: Crédito }
 companies:
@@ -50,8 +53,8 @@ companies:
 `;
 
 /**
- * Starts a bank's systems under a private authority: an issuer, a source of fees, a Slack hook and the example partner.
- * Writes the files that the production guide expects to `home`/bank.
+ * Starts a bank's systems under a private certificate authority: a token issuer, a fee API, a Slack hook and
+ * the example partner. Writes the files that the production guide expects to `home`/bank.
  */
 export const startBank = async (checkout: string, home: string) => {
   const certificates = await makeCertificates();

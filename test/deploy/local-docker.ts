@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Image } from './replay-dockerfile.ts';
 
-/** What the test passes in the variable LOCAL_DOCKER, as JSON. */
+/** The host settings that the test passes as JSON in the variable LOCAL_DOCKER. */
 export type Host = {
   readonly image: Image;
   /** A folder for process ids and logs, in which every user may write. */
@@ -31,7 +31,7 @@ type Service = {
 type Launch = { argv: string[]; options: SpawnOptions; check?: string[] | undefined };
 
 const { image, state, tools, postgres, ports }: Host = JSON.parse(process.env['LOCAL_DOCKER'] ?? '');
-/** `nobody`: PostgreSQL needs a user that exists, and it must not be the one that runs Lastro. */
+/** The uid of `nobody`. PostgreSQL needs an existing user other than the one that runs Lastro. */
 const postgresUid = 65_534;
 
 const readServices = (): Record<string, Service> => {
@@ -84,7 +84,7 @@ const lastro = (name: string, service: Service, args: string[]): Launch => {
   };
 };
 
-/** Does what the official image documents: it takes over PGDATA, and initialises it if it is empty. */
+/** Emulates the official PostgreSQL image: takes ownership of PGDATA, and initialises it if it is empty. */
 const database = (service: Service): Launch => {
   const local = translator(service);
   const given = translated(service.environment ?? {}, local);
@@ -162,7 +162,8 @@ const runOnce = ({ argv: [program = '', ...args], options }: Launch): void => {
 
 const compose = async ([verb = '', ...args]: string[]): Promise<void> => {
   const services = readServices();
-  // A mount does not need the right to pass through the folders above its source; a local process does.
+  // A local process needs permission to traverse the folders above a mount's source, which a container does
+  // not.
   chmodSync('.', 0o711);
   const serviceOf = (name: string): Service => {
     const service = services[name];

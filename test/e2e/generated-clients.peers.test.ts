@@ -78,7 +78,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** Each generates a client, and returns the command of a program that uses it. */
+/** Client generators by name. Each generates a client and returns the command for a program that uses it. */
 const generators: Record<string, () => Promise<[string, string]>> = {
   'openapi-python-client': async () => {
     const programs = await pythonPrograms('openapi-python-client', '0.29.1');
@@ -86,7 +86,8 @@ const generators: Record<string, () => Promise<[string, string]>> = {
     await writeFile(join(folder, 'config.json'), '{ "post_hooks": [] }');
     const args = 'generate --path openapi.json --meta none --config config.json'.split(' ');
     const { stdout, stderr } = await run(join(programs, 'openapi-python-client'), args, { cwd: folder });
-    // It has no types for downloads, whose bytes are in `Response.content`. It must skip nothing else.
+    // The generator has no types for downloads, whose bytes are in `Response.content`. Any other warning
+    // fails the test.
     const warnings = `${stdout}${stderr}`.split(/^(?:WARNING|ERROR)/m).slice(1);
     expect(warnings.filter((warning) => !warning.includes('Unsupported content_type'))).toEqual([]);
     return [join(programs, 'python'), join(root, 'test/peers/generated_client.py')];

@@ -1,4 +1,5 @@
-// One table, cut into daily files that are each saved in another convention, must load to the rows of the whole.
+// A property test: a table split into daily files, each saved with different conventions, must load to the
+// original rows.
 
 import fc from 'fast-check';
 import { expect } from 'vitest';
@@ -18,7 +19,10 @@ const row = fc.record({
   hour: fc.integer({ min: 0, max: 23 }),
 });
 
-/** Each day says how plain its values still are, so that columns start empty, whole or without leading zeros. */
+/**
+ * Generates one day's file. `plain` simplifies its values, so that columns can start out empty, as whole
+ * numbers or without leading zeros.
+ */
 const day = fc.record({
   rows: fc.array(row, { minLength: 1, maxLength: 3 }),
   plain: fc.record({ zeros: fc.boolean(), cents: fc.boolean(), time: fc.boolean(), paid: fc.boolean() }),
@@ -70,10 +74,14 @@ const fileOf = async (one: Day, firstId: number): Promise<string | Buffer> => {
     : lines.map((cells) => `${cells.join(separator)}\n`).join('');
 };
 
-/** Checks so many random feeds, and returns the numbers of files and of questions. */
+/**
+ * Checks `numRuns` random feeds. Returns the number of files loaded, and how often the loader asked for an
+ * option.
+ */
 export const checkDailyFiles = async (t: Loading, numRuns: number, seed: number) => {
   const counts = { tables: 0, files: 0, questions: 0 };
-  // Two savings with one separator and opposite date orders cannot be told apart; then the recipe decides.
+  // Files with the same separator and opposite date orders cannot be told apart, so the stored recipe would
+  // decide. Such feeds are excluded.
   const feeds = fc.array(day, { minLength: 2, maxLength: 4 }).filter((days) => {
     const orders = days.flatMap(({ saved }) => (saved.separator === ',' ? [saved.order] : []));
     return !(orders.includes('dmy') && orders.includes('mdy'));

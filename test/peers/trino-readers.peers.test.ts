@@ -187,7 +187,7 @@ describe('the rules of `lastro policies trino`', () => {
 
 const tokenSeconds = 10;
 
-/** Stands in front of the issuer and the API, and ends each token after `tokenSeconds`. */
+/** Starts a proxy for the issuer and the API that expires each token after `tokenSeconds`. */
 const shortenTokens = async (issuer: string, api: string): Promise<string> => {
   const expiries = new Map<string, number>();
   const server = createServer(async (request, response) => {

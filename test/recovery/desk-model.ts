@@ -5,7 +5,7 @@ import type { Draw } from './model.ts';
 import { applyMandates, areaClient, companies, mandatesOf, yearlyLimitCents } from './stored-desk.ts';
 import type { World } from './world.ts';
 
-/** What the bank has done, whatever the database remembers of it. */
+/** A model of the bank's actions, independent of what the database retains after a restore. */
 export type DeskModel = {
   suspended: boolean;
   readonly open: string[];
@@ -85,7 +85,7 @@ const restore: Step = async (world, model, draw) => {
   expect(verdict).toBe(model.suspended ? 'no_quorum' : 'quorum');
 };
 
-/** By name, with their weights. */
+/** The model's steps by name, each with its selection weight. */
 export const deskSteps: Record<string, readonly [number, Step]> = {
   place: [3, place],
   sign: [2, end('signed')],

@@ -59,7 +59,7 @@ export type AreaClient = {
   readonly withdraw: (orderKey: string) => Promise<ApiResponse<OrderView>>;
 };
 
-/** The system of the area JUR01. */
+/** Returns an API client that acts as the system of the area JUR01. */
 export const areaClient = async (desk: Desk): Promise<AreaClient> => {
   const scope = 'orders:read orders:write';
   const { token: as } = await mintToken({

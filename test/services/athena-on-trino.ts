@@ -11,7 +11,7 @@ import { seaweedKeys } from './seaweed.ts';
 export type AthenaOnTrino = {
   /** One address for Athena, Glue and S3, as AWS_ENDPOINT_URL requires. */
   readonly endpoint: string;
-  /** The next query does its work, and then reports a system error. */
+  /** Makes the next query execute and then report a system error. */
   readonly failNextQuery: () => Promise<void>;
   readonly close: () => Promise<void>;
 };
@@ -44,7 +44,10 @@ const runOnTrino = async (url: string, sql: string, signal?: AbortSignal) => {
   }
 };
 
-/** Athena names a type without its parameters, and calls `real` `float`. */
+/**
+ * Converts a Trino column to Athena's metadata, which names types without their parameters and reports `real`
+ * as `float`.
+ */
 const columnInfo = ({ name, type }: Column) => {
   const [, precision = 0, scale = 0] = /^decimal\((\d+), ?(\d+)/.exec(type) ?? [];
   const bare = type.replace(/\(.*\)/s, '');

@@ -36,7 +36,10 @@ const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
 
 const isTimestamp = ({ type }: Field): boolean => type === 'timestamp' || type === 'timestamptz';
 
-/** Nested timestamps count as unsupported, because the stand-in cannot cut them. */
+/**
+ * Whether Athena rejects a field's type. Nested timestamps count as unsupported, because the stand-in cannot
+ * truncate them.
+ */
 const isUnsupported = (field: Field): boolean =>
   !isTimestamp(field) &&
   /(^|"(type|element|key|value)":)"(time|timestamp\w*|uuid|fixed\[\d+\])"/.test(JSON.stringify(field.type));
@@ -47,7 +50,10 @@ const fieldsOf = (metadata: IcebergMetadata): Field[] => {
   return metadata.schemas.find((each) => each['schema-id'] === metadata['current-schema-id'])?.fields ?? [];
 };
 
-/** A column as Athena sees it. One of an unsupported type fails the query only if the query uses it. */
+/**
+ * Returns SQL for a column as Athena reads it. An unsupported type fails the query only if the query uses the
+ * column.
+ */
 const athenaValue = (field: Field): string => {
   const column = quoted(field.name);
   if (isTimestamp(field)) return `date_trunc('millisecond', ${column}) AS ${column}`;
@@ -71,9 +77,9 @@ const withAthenaReads = async (sql: string, find: FindTable): Promise<string> =>
 };
 
 /**
- * Returns the SQL with which Trino does what Athena would, and the table that it writes, if any. Athena's DDL is Hive's,
- * which the stand-in does not implement, so it refuses that too.
- * @throws UserError if Athena refuses the statement
+ * Rewrites a statement so that Trino behaves as Athena would, and returns it with the table that it writes,
+ * if any. DDL is rejected, because Athena uses Hive's DDL, which the stand-in does not implement.
+ * @throws UserError if Athena would reject the statement
  */
 export const asAthenaRuns = async (
   sql: string,

@@ -122,7 +122,7 @@ const limitTests = (context: () => Context): void => {
 
   it('commits no compaction in which Athena cut a timestamp', async () => {
     await fill('compacted.cut', 'timestamp', micros);
-    // Under Trino's name, only the checksum protects the table.
+    // The cluster is labelled as Trino to skip the type check, so only the checksum protects the table.
     const compacting = withDeps((deps) =>
       compactTable(
         { ...deps, lake: { ...deps.lake, cluster: { ...cluster(), name: 'trino' } } },

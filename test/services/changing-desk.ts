@@ -6,7 +6,7 @@ import { eventually } from './desk.ts';
 import { cnpjNumber, cpfNumber } from './document-numbers.ts';
 import { openMandatesDesk } from './mandates.ts';
 
-/** A person is named by one capital letter. */
+/** Returns the CPF of a test person, who is named by one capital letter. */
 export const cpfOfLetter = (letter: string): string => cpfNumber(letter.charCodeAt(0));
 
 export const representative = (letter: string, role: string, more: object = {}) => ({
@@ -19,7 +19,10 @@ export const representative = (letter: string, role: string, more: object = {}) 
 
 type Answer = OrderView & { reason?: string };
 
-/** A desk with stored mandates, and the steps of a story in which they change while orders are open. */
+/**
+ * Opens a desk with stored mandates, plus helpers for scenarios in which the mandates change while orders are
+ * open.
+ */
 export const openChangingDesk = async (env: Record<string, string | undefined> = {}) => {
   const desk = await openMandatesDesk(env);
   const decisions = openDecisions();
@@ -33,7 +36,7 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
   let companies = 0;
   const post = async ({ orderKey }: OrderView, action: string, body?: object, token = as) =>
     desk.call<Answer>('POST', `/v1/orders/${orderKey}/${action}`, { as: token, body });
-  /** Does the worker's part at once, instead of waiting for its next round. */
+  /** Propagates mandate changes to orders immediately, instead of waiting for the worker's next round. */
   const settle = (): Promise<unknown> =>
     eventually('changes to reach their orders', async () => {
       while (await followChanges(deps));
@@ -44,7 +47,7 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
       return rowCount === 0 || undefined;
     });
   const store = async (...records: object[]): Promise<void> => {
-    // Instants have milliseconds, and the story's order must be theirs.
+    // Timestamps have millisecond precision, so wait to keep the scenario's steps in timestamp order.
     await sleep(2);
     await desk.apply({ companies: records });
     await settle();

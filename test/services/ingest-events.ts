@@ -2,7 +2,10 @@ import type { ConsumeDeps } from '../../src/pipelines/streams/consume-stream.ts'
 import { consumeStream } from '../../src/pipelines/streams/consume-stream.ts';
 import type { EventSource } from '../../src/pipelines/streams/event-source.ts';
 
-/** Ingests keys and values as a new stream at noon of a day, and lets the stream pass the end of that day. */
+/**
+ * Ingests key-value pairs into a new stream at noon of `day`, then advances the stream's clock past the end
+ * of that day.
+ */
 export const ingestEvents = async (
   deps: Pick<ConsumeDeps, 'pool' | 'lake'>,
   stream: string,

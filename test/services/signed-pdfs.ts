@@ -82,7 +82,7 @@ export const withField = (pdf: Buffer, field: number): Record<number, string> =>
 };
 
 export type SignOptions = CmsOptions & {
-  /** The claimed time; now by default. */
+  /** The signing time that the signature claims. Default: now. */
   at?: Date;
   /** Leaves the zone out of the claimed time. */
   local?: boolean;

@@ -33,7 +33,7 @@ export const distributionPoint = (url: string): Buffer =>
 export const otherName = (id: string, text: string, tag = 4): Buffer =>
   der(0xa0, oid(id), der(0xa0, der(tag, Buffer.from(text))));
 
-/** A whole second, so many days from now. */
+/** Returns the time `days` days from now, rounded down to a whole second. */
 export const inDays = (days: number): Date =>
   new Date(Math.floor(Date.now() / 1_000 + days * 86_400) * 1_000);
 
@@ -72,7 +72,10 @@ export type Identity = {
 export type Profile = {
   from?: Date;
   until?: Date;
-  /** An elliptic curve by default, which is fast to generate; a number is the size of an RSA key. */
+  /**
+   * The key type. The default is an elliptic curve, which is fast to generate; a number is the size of an RSA
+   * key.
+   */
   key?: number | 'ed25519';
   digest?: Digest;
   /** The first byte of the key usage. */
@@ -95,7 +98,7 @@ const keysOf = (kind: Profile['key']) => {
     : generateKeyPairSync('ec', { namedCurve: 'P-256' });
 };
 
-/** Without an issuer, the certificate is self-signed. */
+/** Issues a certificate, which is self-signed if there is no issuer. */
 export const issue = (name: string, issuer: Identity | undefined, profile: Profile = {}): Identity => {
   const { from = inDays(-400), until = inDays(400), digest = 'sha256', ca, pathLength, purposes } = profile;
   const { usage = ca ? 0x06 : 0xc0, serialNumber, otherNames, crlUrl } = profile;
@@ -156,10 +159,10 @@ export const crlOf = (issuer: Identity, options: CrlOptions = {}): Buffer => {
 
 export type CmsOptions = {
   digest?: Digest;
-  /** Embedded beside the signer's certificate. */
+  /** Certificates to embed alongside the signer's. */
   chain?: Identity[];
   timestamp?: { by: Identity; at: Date; over?: Buffer };
-  /** Indefinite lengths, as gov.br writes them. */
+  /** Whether to use BER indefinite lengths, as gov.br does. */
   ber?: boolean;
 };
 

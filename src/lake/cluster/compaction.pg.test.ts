@@ -22,7 +22,7 @@ beforeAll(async () => {
 });
 afterAll(() => fixture.close());
 
-/** An engine that answers an INSERT by writing `rows` into its target, whatever it was asked to select. */
+/** A stub engine that handles an INSERT by writing `rows` to the target table, ignoring the SELECT. */
 const withEngine = (name: Cluster['name'], rows: string, partitions = 1) => {
   const { lake, session } = fixture;
   const statements: string[] = [];

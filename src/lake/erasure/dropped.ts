@@ -12,7 +12,7 @@ export type DroppedTable = {
   readonly until: string;
 };
 
-/** The type by which `mentionSql` searches a column of this DuckDB type. */
+/** Maps a DuckDB type to the Iceberg type that `mentionSql` uses to search the column. */
 const searchedAs = (type: string): Field['type'] => {
   if (type === 'BLOB') return 'binary';
   return /^(INTEGER|BIGINT|DOUBLE|DECIMAL\(.*\))$/.test(type) ? 'double' : 'string';

@@ -49,9 +49,12 @@ export type LakeRequest = ErasureRequest & {
 };
 
 /**
- * A table that still has the person. `rebuild`: it has their data without their CPF. `pinned`: in the branch or tag `ref`.
- * `source`: it is built from the table `ref`, which keeps the CPF. `dropped`: in the files of a dropped table.
- * `scored`: it has their opaque id.
+ * A table that still contains the person's data. `ground` says why:
+ * - `rebuild`: it has their data without their CPF.
+ * - `pinned`: the data is in the branch or tag `ref`.
+ * - `source`: it is built from the table `ref`, which keeps the CPF.
+ * - `dropped`: the data is in the files of a dropped table.
+ * - `scored`: it has their opaque id.
  */
 export type LakeRemainder = Omit<Left, 'ground'> & {
   readonly table: string;
@@ -69,8 +72,8 @@ export type LakeErasure = {
 };
 
 /**
- * `isClear`: it declares an erasure and keeps nothing of the person, so its copies may be erased too. `erasedVersions`: see
- * `erasedVersionsSql`.
+ * The result for one table. `isClear`: the table declares an erasure and no data of the person remains, so
+ * its copies may be erased too. `erasedVersions`: see `erasedVersionsSql`.
  */
 type Done = TableOutcome &
   RawSource & { readonly isClear: boolean; readonly erasedVersions: string; readonly layout: SourceLayout };
@@ -78,10 +81,12 @@ type Done = TableOutcome &
 type Walk = {
   readonly deps: LakeDeps;
   readonly request: LakeRequest;
-  /** Erases a table once, and answers the same to every later call. Undefined: no such table. */
+  /**
+   * Erases the person from a table and memoises the result. Returns undefined if the table does not exist.
+   */
   readonly visit: (name: string) => Promise<Done | undefined>;
   readonly tables: ReadonlyMap<string, GovernedTable>;
-  /** By table: what was erased there of the versions that have no CPF. */
+  /** The outcome of erasing row versions that have no CPF, by table name. */
   readonly versions: Map<string, TableOutcome>;
 };
 
@@ -89,11 +94,17 @@ type Plan = {
   readonly rule?: TableRule;
   readonly subjects?: readonly Subject[];
   readonly stale?: readonly string[];
-  /** Stale too, unless the rule finds the person: what a model computes from a CPF may be the CPF or a hash of it. */
+  /**
+   * Columns computed from a CPF, which may be the CPF or a hash of it. They count as stale unless the rule
+   * finds the person.
+   */
   readonly computed?: readonly string[];
 };
 
-/** A table with its subjects, if raw copies of its rows may be erased: neither it nor its history keeps the person. */
+/**
+ * Returns a table's result if the person is gone from both the table and its history, so that its raw copies
+ * may be erased.
+ */
 const clearedSource = async ({ visit }: Walk, name: string): Promise<Done | undefined> => {
   const [current, history] = [await visit(name), await visit(`${name}_historico`)];
   return current?.isClear && (history?.left.length ?? 0) === 0 ? current : undefined;
@@ -128,7 +139,10 @@ const silversOf = ({ tables }: Walk, bronze: string): GovernedTable[] => {
   );
 };
 
-/** The rule of a quarantine, change or bronze table, if all tables whose rows it repeats are clear of the person. */
+/**
+ * Returns the rule for a quarantine, change or bronze table, provided the person is gone from every table
+ * whose rows it copies.
+ */
 const sidePlan = async (walk: Walk, name: string, { of, kind }: SideTable, schema: Schema): Promise<Plan> => {
   const { request } = walk;
   const bronze = kind === 'responses' ? name : of;
@@ -201,7 +215,8 @@ const planOf = async (walk: Walk, governed: GovernedTable): Promise<Plan> => {
   const declared = declaredSubjects(policy, schema);
   const side = sideTableOf(name, table.metadata.properties);
   if (declared.length === 0 && side && side.kind !== 'history') return sidePlan(walk, name, side, schema);
-  // A response has other people's records too, so a declaration on bronze itself must not delete its row.
+  // A response also contains other people's records, so an erasure declared on the bronze table must not
+  // delete the whole row.
   if (side?.kind === 'responses' && isPipelineBronze(schema)) return sidePlan(walk, name, side, schema);
   if (name === failingRows) {
     const cleared: string[] = [];
@@ -248,7 +263,10 @@ const expireEarlier = async (
   return true;
 };
 
-/** Erases the versions without a CPF of a silver table's rows, wherever they are, and records that in the walk. */
+/**
+ * Erases the person's row versions that lack a CPF from a silver table and its copies, and records the
+ * outcomes in `walk`.
+ */
 const eraseVersionsOf = async (
   walk: Walk,
   { name, policy, table }: GovernedTable,
@@ -277,7 +295,10 @@ const eraseSlices = async ({ deps, request }: Walk, bronze: string): Promise<voi
   );
 };
 
-/** The silver tables of a bronze table that keeps the CPF, if they may have the person's other fields without it. */
+/**
+ * For a bronze table that keeps the CPF, returns the silver tables that may contain the person's other fields
+ * without the CPF.
+ */
 const silversWithoutCpf = async (walk: Walk, bronze: string): Promise<LakeRemainder[]> => {
   const found: LakeRemainder[] = [];
   for (const { name } of silversOf(walk, bronze)) {
@@ -325,7 +346,7 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     if (outdated.length > 0) remaining.push({ ...remainder, ground: 'rebuild', columns: outdated });
     for (const pin of await pinsOf(deps, governed.table, request.cpf))
       remaining.push({ ...remainder, ...pin, ground: 'pinned' });
-    // Under a hold, rejected rows and responses stay: nothing says which area they belong to.
+    // Under a legal hold, rejected rows and responses are kept, because their area is unknown.
     const isClear = subjects.length > 0 && left.length === 0 && !isHeld(governed.policy, request);
     visited.set(name, {
       ...outcome,

@@ -33,12 +33,15 @@ export type Left = {
 export type TableOutcome = {
   readonly rows: number;
   readonly files: number;
-  /** The columns that had the person before. */
+  /** The columns that contained the person's data before the erasure. */
   readonly columns: readonly string[];
   readonly left: readonly Left[];
 };
 
-/** A file's rows as the rule leaves them, and how many it changes; undefined if the file stays as it is. */
+/**
+ * Returns SQL for a file's rows after the rule is applied, and the number of changed rows. Undefined if the
+ * file is unchanged.
+ */
 const erasedRows = async (
   { session }: ErasureDeps,
   relation: string,
@@ -59,7 +62,7 @@ const erasedRows = async (
   };
 };
 
-/** Who is left in some rows, by ground. */
+/** Counts the person's remaining rows in a relation, grouped by the reason for keeping them. */
 const leftIn = async (
   { session }: ErasureDeps,
   { relation, schema }: { relation: string; schema: ScanPlan['schema'] },
@@ -128,7 +131,8 @@ export const eraseTable = (
       using old = await scanPlan(deps, { ...plan, files: [hit] });
       const found = await leftIn(deps, { relation: old.relation, schema }, rule, cpf);
       before.push(...found);
-      // A file whose only rows of the person are already deleted loses nothing by a rewrite.
+      // If the person's rows in a file are all marked as deleted already, rewriting the file loses no live
+      // data.
       const isRewritten = rule && (erasable.includes(hit) || found.length === 0);
       const erased = isRewritten ? await erasedRows(deps, old.relation, rule) : undefined;
       if (!erased) {
@@ -172,7 +176,9 @@ export const pinsOf = async (deps: ErasureDeps, table: Table, sought: Sought) =>
   return pins;
 };
 
-/** Whether a file that only earlier snapshots have, and that a rollback could bring back, has the person. */
+/**
+ * Whether the person appears in a file that only earlier snapshots reference, which a rollback could restore.
+ */
 export const isInEarlierSnapshots = async (
   deps: ErasureDeps,
   table: Table,

@@ -23,7 +23,7 @@ export const mentionSql = (field: Field, cpf: string): string => {
   return `CASE WHEN ${maybe.join(' OR ')} THEN regexp_matches(${textSql(field)}, ${quoteText(cpfPattern(cpf))}) ELSE false END`;
 };
 
-/** SQL for the text at a path of a JSON column. Null if the column is not JSON. */
+/** Returns SQL that extracts the text at a path in a JSON column, or null if the value is not JSON. */
 export const memberSql = (column: string, path: readonly (string | number)[]): string => {
   const pointer = path.map((part) => `/${String(part).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
   const name = quoteName(column);
@@ -31,8 +31,9 @@ export const memberSql = (column: string, path: readonly (string | number)[]): s
 };
 
 /**
- * A SQL condition, never null: the column says that the row is this person's. A JSON document may mention anybody, so
- * only its `member` counts, and without one nothing does.
+ * Returns a non-null SQL condition that is true if the column identifies the row as this person's. A JSON
+ * document may mention anybody, so only the value at `member` is checked. Without `member`, a JSON document
+ * never matches.
  */
 export const holderSql = (field: Field, member: readonly string[] | undefined, cpf: string): string => {
   const mentions = mentionSql(field, cpf);
@@ -60,7 +61,7 @@ export const inGroups = (files: readonly ScanFile[]): ScanFile[][] => {
   return groups;
 };
 
-/** The files that have a row with this condition, also if a delete file hides that row. */
+/** Returns the files that contain a row matching the condition, even if a delete file hides that row. */
 export const filesWith = async (
   deps: RewriteDeps,
   plan: ScanPlan,
@@ -79,7 +80,7 @@ export const filesWith = async (
   return found;
 };
 
-/** For each condition, how many rows of the plan have it. */
+/** Counts the plan's rows that match each condition. */
 export const countRows = async (
   deps: RewriteDeps,
   plan: ScanPlan,

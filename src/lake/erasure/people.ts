@@ -16,7 +16,7 @@ import { eraseFromLake, type LakeDeps } from './erase-lake.ts';
 import { anyOf, filesWith, holderSql, inGroups, textSql } from './mentions.ts';
 import { declaredSubjects } from './rules.ts';
 
-/** Opens what an erasure or a search for a person needs, for as long as `work` lasts. */
+/** Runs `work` with the dependencies of an erasure or a search for a person, and closes them afterwards. */
 export const withLakeDeps = async <T>(
   { config, pool, lake }: { config: Config; pool: Pool; lake: Lake },
   work: (deps: LakeDeps) => Promise<T>,
@@ -27,7 +27,10 @@ export const withLakeDeps = async <T>(
   return await work({ lake, pool, session, files, policies });
 };
 
-/** The values that look like a CPF in the columns that erasures go by and in their tables' quarantines, as eleven digits. */
+/**
+ * Yields CPF-like values, normalised to eleven digits, from the columns declared for erasure and from their
+ * tables' quarantines.
+ */
 export async function* declaredCpfs(deps: LakeDeps): AsyncGenerator<string[]> {
   const tables = await governedTables(deps.lake, deps.policies);
   const declaring = tables.filter(
@@ -54,7 +57,10 @@ export async function* declaredCpfs(deps: LakeDeps): AsyncGenerator<string[]> {
   }
 }
 
-/** A lake table that has a person. `records`: their own columns, in the rows that are declared to be about them. */
+/**
+ * A lake table that contains a person's data. `records`: that person's columns of the rows declared to be
+ * about them.
+ */
 export type LakeHolding = {
   readonly table: string;
   readonly columns: readonly string[];
@@ -75,7 +81,7 @@ const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable, cpf: 
         .filter(({ name }) => name.toLowerCase() === column)
         .map((field) => holderSql(field, member, cpf)),
     );
-    // In a row about two people, the other columns may be the other's.
+    // In a row about two people, the remaining columns may belong to the other person.
     const isOwn = (name: string): boolean =>
       own.includes(name) || (subjects.length === 1 && !policy.personal.has(name));
     const shown = fields.filter(({ name }) => isOwn(name.toLowerCase()));

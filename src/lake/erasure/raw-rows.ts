@@ -4,16 +4,22 @@ import type { Schema } from '../iceberg/schema/schema.ts';
 import { anyOf, memberSql } from './mentions.ts';
 import { deleteRule, type ErasureRequest, type RowRule, type Subject } from './rules.ts';
 
-/** The table whose rows a quarantine, change or stream table repeats, with the columns that say whose they are. */
+/**
+ * The source table of a quarantine, change or stream table: its schema and the columns that identify each
+ * row's person.
+ */
 export type RawSource = { readonly schema: Schema; readonly subjects: readonly Subject[] };
 
-/** A load's rejected row is a list of cells. They are taken for the table's columns only if there are as many. */
+/**
+ * Returns SQL for a column's value in a load's rejected row, which is a list of cells. Cells are mapped by
+ * position, so the value is null if the row has more cells than the table has columns.
+ */
 const cellSql = ({ fields }: Schema, column: string): string => {
   const at = fields.findIndex(({ name }) => name.toLowerCase() === column.toLowerCase());
   return `CASE WHEN ${memberSql('cells', [fields.length])} IS NULL THEN ${memberSql('cells', [at])} END`;
 };
 
-/** SQL for the places in which a raw row has a subject's value. */
+/** Returns a SQL expression for each location in a raw row that may hold the subject column's value. */
 const valuesSql = (raw: Schema, source: Schema, { column, field }: Subject): string[] => {
   const [first, ...rest] = field.split('.');
   const written = source.fields.find(({ name }) => name.toLowerCase() === column)?.name ?? column;

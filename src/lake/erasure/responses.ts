@@ -17,8 +17,8 @@ const valueAt = (value: unknown, path: string): unknown => {
 export const textAt = (record: unknown, path: string): string | null => valueText(valueAt(record, path)).text;
 
 /**
- * A JSON response without the records that `isRemoved` chooses. Undefined: nothing was removed.
- * @param records the path of its list of records, which stays even if the response as a whole is removed
+ * Returns a JSON response without the records that match `isRemoved`, or undefined if none match.
+ * @param records the path of the response's record list, which is kept even if the top-level object matches
  */
 export const editResponse = (
   body: string,
@@ -38,7 +38,7 @@ export const editResponse = (
   try {
     parsed = parseExact(body);
   } catch {
-    // A rejected response. The search after the erasure reports it.
+    // The response is not valid JSON. The search that follows the erasure reports it.
     return undefined;
   }
   const pruned = prune(parsed);
@@ -72,12 +72,12 @@ export type Response = {
   readonly at: number;
 };
 
-/** Returns what changes in a response, or undefined. */
+/** Returns the changed fields of a response, or undefined to leave it unchanged. */
 export type ResponseEdit = (
   response: Response,
 ) => Partial<Pick<Response, 'body' | 'slice' | 'address'>> | undefined;
 
-/** What stands in a request in place of an erased CPF. */
+/** The placeholder that replaces an erased CPF in a request. */
 export const erasedSlice = 'apagado';
 
 /** Removes the person's records from a response, and their CPF from its request. */
@@ -109,7 +109,7 @@ export const personEdit = (
   };
 };
 
-/** Reads the bronze rows that have `condition` one at a time, because a body may have many megabytes. */
+/** Reads the bronze rows that match `condition` one at a time, because a body may be many megabytes. */
 export async function* responsesIn(
   { connection }: DuckSession,
   relation: string,
@@ -131,7 +131,10 @@ export async function* responsesIn(
   }
 }
 
-/** Stages the edits of the bronze rows that have `condition`. Returns how many changed, and SQL for all rows after it. */
+/**
+ * Stages edits to the bronze rows that match `condition`. Returns the number of changed rows, and SQL for all
+ * rows with the edits applied.
+ */
 export const stageResponses = async (
   session: DuckSession,
   { relation, condition }: { relation: string; condition: string },

@@ -8,22 +8,28 @@ import { anyOf, holderSql } from './mentions.ts';
 /** Quality checks keep the rows that they rejected, of all pipelines, in this table. */
 export const failingRows = 'qualidade.linhas_reprovadas';
 
-/** What stands in an anonymised column that cannot be null. */
+/** The placeholder for an anonymised value in a non-nullable column. */
 export const anonymised = 'anonimizado';
 
-/** A column that says whose row it is, and what an erasure of that person does. Names are in lower case. */
+/**
+ * A column that identifies the person whom a row is about, and how to erase that person. Names are in lower
+ * case.
+ */
 export type Subject = Pick<PersonalColumn, 'retain'> & {
   readonly column: string;
   readonly erase: 'delete' | 'anonymise';
   /** The columns with that person's data. */
   readonly own: readonly string[];
-  /** Its path in the source's responses. */
+  /** The column's path in the source's responses. */
   readonly field: string;
-  /** If the column holds JSON documents: the path of the CPF that says whose a document is. */
+  /** For a column of JSON documents, the path of the CPF that identifies each document's owner. */
   readonly member?: readonly string[] | undefined;
 };
 
-/** The subjects that a table declares. A mask alone makes none. */
+/**
+ * Returns the subject columns that a table declares. A column with a mask but no `erase` setting is not a
+ * subject.
+ */
 export const declaredSubjects = ({ personal }: TablePolicy, { fields }: Schema): Subject[] => {
   const present = fields.flatMap(({ name }) => {
     const declared = personal.get(name.toLowerCase());
@@ -31,7 +37,7 @@ export const declaredSubjects = ({ personal }: TablePolicy, { fields }: Schema):
   });
   const count = present.filter(({ erase }) => erase).length;
   return present.flatMap(({ name, erase, retain, field, with: along }) => {
-    // With two people in a row, nothing says whose the other columns are.
+    // If a row is about two people, the owner of the other columns is unknown.
     const others = along ?? (count === 1 ? present.map((each) => each.name) : []);
     const own = [name, ...others].map((each) => each.toLowerCase());
     const path = field?.split('.');
@@ -48,7 +54,10 @@ export const derivedColumns = ({ columns }: Lineage, table: string, sources: rea
   );
 };
 
-/** The subjects that a model has from a source: its rows are erased as its next build would leave them. */
+/**
+ * Returns the subject columns that a model inherits from a source, so that an erasure matches the result of
+ * the model's next build.
+ */
 export const inheritedSubjects = (lineage: Lineage, table: string, subjects: readonly Subject[]): Subject[] =>
   subjects.flatMap(({ column, erase, own, member }) =>
     derivedColumns(lineage, table, [column]).map((name) => ({
@@ -67,7 +76,10 @@ export type ErasureRequest = {
   readonly heldAreas: readonly string[];
 };
 
-/** Whether a hold can apply to rows of a table. One that belongs to no area is kept by a hold on any. */
+/**
+ * Whether a legal hold can apply to a table's rows. A table that belongs to no area is covered by a hold on
+ * any area.
+ */
 export const isHeld = ({ readers, area }: TablePolicy, { heldAreas }: ErasureRequest): boolean =>
   heldAreas.some((held) => area !== undefined || typeof readers === 'string' || readers.areas.includes(held));
 
@@ -78,7 +90,10 @@ export type RowRule = {
   readonly deleted: string;
   /** The anonymising expressions, as items of `SELECT * REPLACE`. */
   readonly replacements: readonly string[];
-  /** The person's rows that a hold keeps, and those that a retention period keeps. */
+  /**
+   * SQL conditions for the person's rows that are kept under a legal hold (`held`) or a retention period
+   * (`retained`).
+   */
   readonly held: string;
   readonly retained: string;
   /** When a row's retention ends, as a date. */

@@ -55,7 +55,7 @@ const pipeline = (name: string, source: object = {}, more: Partial<PipelineDecla
     ...more,
   });
 
-/** All that a pipeline's tables have, as text. */
+/** Returns the contents of all of a pipeline's tables as text. */
 const textOf = async (name: string): Promise<string> => {
   const tables = [
     `silver.${name}`,

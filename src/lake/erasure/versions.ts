@@ -23,10 +23,15 @@ import {
 // A version of a row may have the person's name, but no CPF. Only its key ties it to the person, so these versions are
 // erased first: while the rows with the CPF exist, an interrupted erasure finds them again.
 
-/** What the rows with the CPF say about one key: the person's other values, and when the last one was seen (in ms). */
+/**
+ * A summary of one key's rows that contain the CPF: the person's other values, and the time of the latest row
+ * (in ms).
+ */
 type Trace = { readonly key: string; readonly values: readonly string[]; readonly last: number };
 
-/** SQL for the text of a silver column in some table's row, and for the time of that row. */
+/**
+ * SQL expressions that read a silver column as text, and the row's timestamp, from a particular table layout.
+ */
 type Shape = { readonly text: (column: string) => string; readonly at: string };
 
 type Search = {
@@ -62,8 +67,9 @@ const versionSql = (search: Search, subject: Subject, shape: Shape, traces: read
 };
 
 /**
- * Whether a record with the key of a trace, and without a document, is the person's. An earlier one is, unless it may be
- * about another subject alone. A later one is only if it has nothing but their values: the key may have passed on.
+ * Whether a record that has a trace's key but no document number belongs to the person. An earlier record
+ * does, unless it may be only about another subject. A later record does only if all its values are the
+ * person's, because the key may have been reassigned.
  */
 const isVersion = (search: Search, { values, last }: Trace, own: readonly string[], at: number): boolean =>
   own.length > 0 ? at <= last || own.every((value) => values.includes(value)) : isSole(search) && at < last;
@@ -132,7 +138,9 @@ const readRecord = (search: Search, subject: Subject, record: unknown, { slice }
   return { key: JSON.stringify(key), document: text(subject.column) ?? '', values };
 };
 
-/** The traces of each subject in a pipeline's responses, in the source's own spelling. */
+/**
+ * Collects each subject's traces from a pipeline's responses, with values formatted as the source sent them.
+ */
 const tracesInResponses = async (search: Search, bronze: Table): Promise<Trace[][]> => {
   const { deps, request, subjects, source } = search;
   const pattern = new RegExp(cpfPattern(request.cpf));
@@ -161,7 +169,8 @@ const tracesInResponses = async (search: Search, bronze: Table): Promise<Trace[]
 const versionsRule = (condition: string): TableRule => ({ ...deleteRule(condition), finds: condition });
 
 const responseVersionsRule = (search: Search, traces: readonly Trace[][]): TableRule => {
-  // Only bodies with a key's text are parsed. JSON may escape any but the plainest characters.
+  // Only bodies that contain a key's text are parsed. The match uses letters and digits only, because JSON
+  // may escape other characters.
   const candidates = traces.flat().map(({ key }) => {
     const texts = (JSON.parse(key) as string[]).flatMap((part) => part.match(/[A-Za-z0-9]+/)?.[0] ?? []);
     return `(${[...texts.map((text) => `contains(fatia || corpo::VARCHAR, '${text}')`), 'true'].join(' AND ')})`;
@@ -180,7 +189,10 @@ const responseVersionsRule = (search: Search, traces: readonly Trace[][]): Table
   return { ...versionsRule(anyOf(candidates)), edit };
 };
 
-/** The rules for the versions in a silver table's raw copies, with bronze last: the others are found through it. */
+/**
+ * Returns the rules that erase row versions from a silver table's raw copies. Bronze comes last, because it
+ * is needed to find the versions in the other copies.
+ */
 const rawRules = async (
   search: Search,
   name: string,
@@ -221,8 +233,9 @@ const rawRules = async (
 };
 
 /**
- * Erases the versions without a CPF of the rows that `rule` erases from a silver table: in that table and its history
- * and, if neither keeps the person, in its raw copies. Yields each table's outcome after its commit.
+ * Erases the CPF-less versions of the rows that `rule` erases from a silver table. Covers the table and its
+ * history, and also its raw copies if neither retains the person. Yields each table's outcome after its
+ * commit.
  */
 export async function* eraseVersions(
   deps: ErasureDeps,
@@ -283,7 +296,8 @@ export async function* eraseVersions(
     const table = tables.get(each);
     if (!table) continue;
     const outcome = await eraseTable(deps, each, versions, request);
-    // The search in responses also finds bodies that only have the key's text.
+    // The search in responses also matches bodies that merely contain the key's text, so leftovers are not
+    // reported.
     yield [table, versions.edit ? { ...outcome, left: [] } : outcome];
   }
 }

@@ -11,14 +11,22 @@ export const names = (value: unknown): string[] => (Array.isArray(value) ? value
 export type Relation = {
   readonly columns: readonly Flow[];
   readonly tables: ReadonlySet<string>;
-  /** An `unnest` in it may stand for all members of a struct, which moves the columns after it. */
+  /**
+   * Whether the relation has an `unnest`, which may expand a struct into several columns and shift the later
+   * ones.
+   */
   readonly mayShift?: boolean;
 };
 
-/** A column of a FROM clause. `isShadowed`: the second column of a USING pair, which only its alias reaches. */
+/**
+ * A column of a FROM clause. `isShadowed` marks the second column of a USING pair, which is accessible only
+ * through its table alias.
+ */
 export type Field = Flow & { readonly alias: string; readonly isShadowed?: boolean };
 
-/** What names mean at one place of a query, and what its expressions were found to read besides columns. */
+/**
+ * The names visible at one point in a query, plus the subquery tables and windows found in its expressions.
+ */
 export type Scope = {
   readonly fields: readonly Field[];
   /** The columns selected so far, which later expressions may name. */
@@ -27,14 +35,14 @@ export type Scope = {
   readonly subquery: (node: Node, scope: Scope) => Relation;
   /** Receives the tables of subqueries. */
   readonly otherTables: Set<string>;
-  /** Receives, for each window, the pins of its partition. */
+  /** Collects the `pins` of each window function's PARTITION BY columns. */
   readonly windows: Origin[][];
 };
 
 export const allOrigins = (flows: readonly Flow[]): Origin[] =>
   flows.flatMap(({ copies, uses }) => [...copies, ...uses]);
 
-/** The field that an expression is, if it is nothing but one column of this FROM clause. */
+/** Returns the field that an expression refers to, if the expression is a bare column of this FROM clause. */
 export const plainField = (expression: unknown, { fields }: Pick<Scope, 'fields'>): Field | undefined => {
   if (!isNode(expression) || expression.class !== 'COLUMN_REF') return undefined;
   const [first, second, ...rest] = names(expression.column_names);
@@ -44,7 +52,7 @@ export const plainField = (expression: unknown, { fields }: Pick<Scope, 'fields'
   return found.length === 1 && rest.length === 0 ? found[0] : undefined;
 };
 
-/** DuckDB parses these as columns. */
+/** SQL keywords that DuckDB parses as column references. */
 const keywords = /^(current_(date|time|timestamp)|localtime|localtimestamp)$/;
 
 /** Everything that a name can mean: a column, a member of one, an alias of the select list, or a whole row. */
@@ -62,7 +70,7 @@ const candidates = (path: readonly string[], scope: Scope | undefined): Flow[] =
 const lambdaParameters = (left: unknown): string[] =>
   isNode(left) ? [left, ...nodes(left.children)].flatMap((node) => names(node.column_names)) : [];
 
-/** Whether an expression tells only if values are present or equal, which their masks do not conceal. */
+/** Whether an expression reveals only that values are present or equal, which masks do not conceal anyway. */
 const revealsNoValue = (node: Node, scope: Scope): boolean =>
   (node.type === 'OPERATOR_IS_NULL' ||
     node.type === 'OPERATOR_IS_NOT_NULL' ||
@@ -101,7 +109,7 @@ export const originsIn = (value: unknown, scope: Scope, parameters: readonly str
     case 'POSITIONAL_REFERENCE':
       throw new UntraceableError('COLUMNS, * or #n in an expression');
     case 'LAMBDA':
-      // Also the JSON operator `->`, whose left side is a real column.
+      // DuckDB also parses the JSON operator `->` as a lambda, and its left side is a real column.
       return originsIn([value.lhs, value.expr], scope, [...parameters, ...lambdaParameters(value.lhs)]);
     case 'SUBQUERY': {
       const query = isNode(value.subquery) && isNode(value.subquery.node) ? value.subquery.node : {};

@@ -15,11 +15,11 @@ const origins = z.array(z.string()).readonly();
 
 const flowSchema = z.object({
   name: z.string(),
-  /** The columns whose values it has, unchanged. */
+  /** The source columns that this column copies unchanged. */
   copies: origins,
-  /** The columns that it is computed from. */
+  /** The source columns that this column is computed from. */
   uses: origins,
-  /** Every row of the origin's table that contributed to a row has this column's value in the origin. */
+  /** The source columns that equal this column in every source row that contributed to a result row. */
   pins: origins,
 });
 
@@ -29,19 +29,25 @@ export type Flow = z.output<typeof flowSchema>;
 const lineageSchema = z.object({
   tables: z.array(z.string()).readonly(),
   columns: z.array(flowSchema).readonly(),
-  /** The columns whose values decide which rows there are. */
+  /** The source columns used in conditions that select the result's rows. */
   conditions: origins,
   /** Pairs of columns that are only compared with each other, as in a join. */
   matches: z.array(z.tuple([origins, origins])).readonly(),
   /** Why the columns could not be traced. Only `tables` is known then. */
   unknown: z.string().optional(),
-  /** The sources that had personal columns or sources of their own, which is not known once they are dropped. */
+  /**
+   * The source tables that had personal columns or were themselves derived. Recorded because this cannot be
+   * determined after they are dropped.
+   */
   guarded: z.array(z.string()).readonly().optional(),
   /** For an earlier definition: the sequence number of the last snapshot that it produced. */
   through: z.number().optional(),
 });
 
-/** What a model's rows reveal of its sources. It is independent of the policies, which may change after the build. */
+/**
+ * Describes which source data a model's rows reveal. It is independent of the policies, which may change
+ * after the build.
+ */
 export type Lineage = z.output<typeof lineageSchema>;
 
 export const unknownLineage = (tables: readonly string[], unknown: string): Lineage => ({
@@ -57,6 +63,9 @@ export const lineageProperty = 'lastro.lineage';
 /** The reason why a model does not inherit from its sources. */
 export const declassifiedProperty = 'lastro.declassified';
 
-/** @throws Error if the property was changed by hand, so that nobody reads the table */
+/**
+ * Parses the lineages in a table's properties.
+ * @throws Error if the property is malformed, which blocks all reads of the table
+ */
 export const recordedLineages = (properties: TableProperties): Lineage[] =>
   z.array(lineageSchema).parse(JSON.parse(properties[lineageProperty] ?? '[]'));

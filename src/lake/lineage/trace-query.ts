@@ -1,5 +1,5 @@
-// Access decisions rest on this analysis, so it errs on one side: a construct that it does not know makes the whole
-// query untraceable, and a name that can mean several things counts as all of them.
+// Access decisions depend on this analysis, so it is conservative: an unknown construct makes the whole query
+// untraceable, and an ambiguous name counts as all of its possible meanings.
 
 import { isNode, lower, type Node, text } from '../engines/duckdb-statement.ts';
 import {
@@ -15,7 +15,7 @@ import {
 } from './expressions.ts';
 import { type Flow, type Lineage, type Origin, parseOrigin } from './lineage.ts';
 
-/** What is collected over a whole query and the views that it reads. */
+/** The state collected while tracing a query and the views that it reads. */
 export type Trace = {
   /** The table or view that a BASE_TABLE node names. */
   readonly relationOf: (node: Node) => Relation;
@@ -195,7 +195,10 @@ const starFlows = (star: Node, scope: Scope): Flow[] => {
     });
 };
 
-/** Records LIMIT and DISTINCT ON, and returns whether there is one: they choose a row by comparing it with all others. */
+/**
+ * Records the columns used by LIMIT and DISTINCT ON, and returns whether the query has either. Both select
+ * rows by comparing them with all other rows.
+ */
 const traceModifiers = (node: Node, scope: Scope, place: Place): boolean => {
   const modifiers = nodes(node.modifiers);
   const chooses = modifiers.some(({ type, distinct_on_targets: targets }) =>

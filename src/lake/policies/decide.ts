@@ -25,7 +25,7 @@ import {
   type TablePolicy,
 } from './table-policy.ts';
 
-/** Tables by name. It must have every table that the decided one is derived from, unless that was dropped. */
+/** Table facts by name. Must include every existing table that the table being decided is derived from. */
 export type KnownTables = ReadonlyMap<string, TableFacts>;
 
 /** `all`: the reader can reach older snapshots, which an earlier definition of a model may have produced. */
@@ -93,7 +93,7 @@ const closeAsRaw = (policy: TablePolicy, of: string): TablePolicy => ({
 
 export const rowHash = 'hash_linha';
 
-/** Silver's unsalted hash of a row would let a reader try out the few values that a mask leaves open. */
+/** Hides a silver table's unsalted row hash, which would let a reader brute-force the masked values. */
 const hideRowHash = (policy: TablePolicy, name: string, facts: TableFacts): TablePolicy =>
   name.startsWith('silver.') &&
   facts.schema.fields.some((field) => field.name === rowHash) &&
@@ -131,7 +131,10 @@ const inheritAsSideTable = (
   };
 };
 
-/** A column that its table no longer has is hidden if the table has any masks, as in older snapshots. */
+/**
+ * Returns how a source column is protected. A column dropped from a table with masks counts as hidden, as it
+ * does in older snapshots.
+ */
 const shownOf = (sources: Sources, origin: Origin): Shown | undefined => {
   const { table, column } = parseOrigin(origin);
   const source = sources.get(table);
@@ -142,7 +145,9 @@ const shownOf = (sources: Sources, origin: Origin): Shown | undefined => {
 
 const named = (origin: Origin): string => origin.replace(':', '.');
 
-/** Why the masks of the sources cannot be carried over column by column, if that is so. */
+/**
+ * Returns the reason why the sources' masks cannot be inherited column by column, or undefined if they can.
+ */
 const whyNotMaskable = (lineage: Lineage, sources: Sources): string | undefined => {
   for (const [table, { policy, facts }] of sources) {
     if (!facts && lineage.guarded?.includes(table)) return `its source ${table} no longer exists`;
@@ -168,7 +173,7 @@ const inheritMasks = (
 ): TablePolicy => {
   const why = whyNotMaskable(lineage, sources);
   const hidden = { shown: 'hidden' } as const;
-  // Administrators need a grant in the source too.
+  // All columns are hidden, because even administrators need a grant to see them in the source.
   if (why)
     return close(
       withPersonal(
@@ -235,8 +240,8 @@ const inheritPurposes = (policy: TablePolicy, sources: Sources): TablePolicy => 
 };
 
 /**
- * The one decision on who reads what of a table: its declared readers, the policy entries and the defaults, and the
- * masks and row filter of everything that it is derived from.
+ * Decides the effective access policy of a table. Combines its declared readers, the policy entries, the
+ * defaults, and the masks and row filters of all tables that it is derived from.
  */
 export const decidePolicy = (policies: Policies, table: string, known: KnownTables): TablePolicy => {
   const decided = new Map<string, TablePolicy>();
@@ -245,7 +250,7 @@ export const decidePolicy = (policies: Policies, table: string, known: KnownTabl
     if (earlier) return earlier;
     const facts = known.get(name);
     const own = ownPolicy(policies, name, facts?.properties);
-    // What a model sees if it reads its own table.
+    // This provisional entry ends the recursion if a model reads its own table.
     decided.set(name, own);
     const policy = facts ? hideRowHash(inherit(own, name, facts), name, facts) : own;
     decided.set(name, policy);

@@ -9,7 +9,7 @@ const endedEntry = z.object({
   state: z.enum(['encerrado', 'recusado']).default('encerrado'),
 });
 
-/** Ends again the grants and denied requests to see personal columns that a restore gave back. Idempotent. */
+/** Re-applies the revocations and denials of access to personal columns that a restore undid. Idempotent. */
 export const replayEndedAccess = async (db: Db, backlog: Backlog): Promise<Undone[]> => {
   const entries = entriesOf(backlog, 'desk.access-ended', endedEntry);
   const undone: Undone[] = [];

@@ -62,7 +62,7 @@ const policiesOf = async (tables: object): Promise<Policies> => {
 
 const token = (area: string, scope = 'lake:read') => ({ scopes: new Set([scope]), areas: new Set([area]) });
 
-/** The rows that a token gets, or `refused`. */
+/** Runs a query with a token, and returns its rows or `refused`. */
 const ask = async (sql: string, policies = builtIn, reader = token('CRD02')) => {
   const guard = guardTables(
     policies,

@@ -5,7 +5,7 @@ import { openConfiguredLake } from '../open-lake.ts';
 import { governedTables } from './decide.ts';
 import { configuredPolicies, type Policies, unmatchedEntries } from './policies.ts';
 
-/** What an operator should look at. */
+/** The findings of a policy review that need an operator's attention. */
 export type PolicyReview = {
   /** Tables that every area can read although neither their definition nor a policy file says so. */
   readonly open: readonly string[];

@@ -1,12 +1,12 @@
 import { ownerProperty, rawRowsProperty, type TableProperties } from '../iceberg/governance.ts';
 
 /**
- * How a table repeats the rows of another. `history`: in the same columns. `raw`: each row as one text. `responses`: many
- * rows in one text.
+ * Describes a table that copies the rows of the table `of`. `history` uses the same columns, `raw` stores
+ * each row as one text value, and `responses` stores many rows in one text value.
  */
 export type SideTable = { readonly of: string; readonly kind: 'history' | 'raw' | 'responses' };
 
-// By name, so that it also holds for the tables of earlier releases.
+// Side tables are recognised by name, which also works for tables created by earlier releases.
 const patterns: readonly (readonly [RegExp, string, SideTable['kind']])[] = [
   [/^silver\.(.+)_historico$/, 'silver.$1', 'history'],
   [/^silver\.(.+)_quarentena$/, 'silver.$1', 'raw'],
@@ -27,7 +27,7 @@ export const sideTableOf = (name: string, properties: TableProperties): SideTabl
   return owners.includes(owner) ? { of, kind } : undefined;
 };
 
-/** The tables of which this one has raw rows, such as those that failed a quality check. */
+/** Returns the tables whose raw rows this table stores, such as rows that failed a quality check. */
 export const rawSourcesOf = (properties: TableProperties): string[] =>
   Object.keys(properties).flatMap((key) =>
     key.startsWith(rawRowsProperty) ? [key.slice(rawRowsProperty.length)] : [],

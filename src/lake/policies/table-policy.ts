@@ -13,7 +13,7 @@ import { entriesOf, type Policies } from './policies.ts';
 
 export type Shown = 'masked' | 'hidden';
 
-/** Who reads what of one table. */
+/** The access policy of one table: its readers, row filter and column masks. */
 export type TablePolicy = {
   readonly about: string;
   readonly source: string;
@@ -22,13 +22,16 @@ export type TablePolicy = {
   readonly area: string | undefined;
   /** The personal columns, keyed by lower-case name. */
   readonly personal: ReadonlyMap<string, PersonalColumn>;
-  /** What the personal columns may be granted for. */
+  /** The purposes for which access to the personal columns may be granted. */
   readonly purposes: readonly string[];
-  /** Every area reads it only because that was the default. */
+  /** Whether all areas can read the table only because of the default. */
   readonly isOpenByDefault: boolean;
-  /** Why it is for administrators, whatever it declares: it cannot inherit the protection of its sources. */
+  /**
+   * If set, the reason why the table cannot inherit its sources' protection. Only administrators can then
+   * read it, whatever it declares.
+   */
   readonly closed?: string;
-  /** It has the raw rows of a protected table, which no mask fits. */
+  /** Whether the table stores raw rows of a protected table, which cannot be masked. */
   readonly isRaw?: boolean;
   /** How each part of the decision came about, for `lastro access explain`. */
   readonly reasons: readonly string[];
@@ -43,7 +46,7 @@ const readersOf = (policies: Policies, table: string, properties: TablePropertie
   const [name, entry] = entries.find(([each]) => each !== table) ?? [];
   const own = isNamed ? entries[0]?.[1].readers : undefined;
   if (own) return { readers: own, why: `the entry ${table} says so` };
-  // `*` is for tables without an entry.
+  // The `*` entry applies only to tables without their own entry.
   const general = isNamed && name === '*' ? undefined : entry?.readers;
   if (general === 'admin') return { readers: general, why: `the entry ${name} says so` };
   if (table in builtIn.tables) return { readers: 'lake', why: "it is one of Lastro's own tables" };
@@ -79,8 +82,8 @@ export const mergePersonal = (
 };
 
 /**
- * What a table's own definition, the policy entries and the defaults say. It leaves out what the table inherits: ask
- * `decidePolicy` before showing a row.
+ * Returns the policy given by a table's own definition, the policy entries and the defaults. It omits
+ * inherited protection, so call `decidePolicy` before showing any row.
  */
 export const ownPolicy = (
   policies: Policies,
@@ -137,8 +140,9 @@ export const hasMasks = ({ personal }: Pick<TablePolicy, 'personal'>): boolean =
   personal.values().some(({ shown }) => shown !== 'clear');
 
 /**
- * The protected columns of a schema, perhaps an older one, with what is shown in their place. A column is known by its
- * id, whatever it was called then. A dropped column is hidden, because nothing says that it was harmless.
+ * Returns the protected columns of a current or older schema, and how each is shown. Columns are matched by
+ * id, so renames do not matter. If the table has masks, a dropped column is hidden, because it may have been
+ * personal.
  */
 export const personalColumns = (policy: TablePolicy, schema: Schema, current: Schema): Map<string, Shown> => {
   const names = new Map(current.fields.map(({ id, name }) => [id, name]));

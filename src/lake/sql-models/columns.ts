@@ -6,7 +6,10 @@ import type { Column } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
 import type { ModelColumn, ModelResult } from './result.ts';
 
-/** The change that gives a derived table exactly these columns; none if it has them. Commit it with all rows. */
+/**
+ * Returns the schema change that gives a derived table exactly these columns, or none if it already has them.
+ * The change must be committed with a rewrite of all rows.
+ */
 export const changedColumns = (columns: readonly Column[], table: Table): SchemaChange[] => {
   const { fields } = currentSchema(table.metadata);
   const isKept = (column: Column, at: number): boolean => {
@@ -21,9 +24,9 @@ export const changedColumns = (columns: readonly Column[], table: Table): Schema
 };
 
 /**
- * The columns for a model whose definition has not changed. Readers rely on the table, so it keeps its columns and their
- * order, and takes only new columns and types from its inputs. Releases up to 0.3 stored a sum of integers as a double:
- * that stays while a double holds every value exactly.
+ * Returns the columns for a model whose definition is unchanged. Readers rely on the table, so existing
+ * columns keep their order, and only new columns and types come from the inputs. Releases up to 0.3 stored a
+ * sum of integers as a double; that type is kept while a double represents every value exactly.
  */
 export const keptColumns = async (result: ModelResult, table: Table): Promise<ModelColumn[]> => {
   const stored = currentSchema(table.metadata).fields.flatMap(({ name, type }) =>

@@ -6,7 +6,7 @@ import type { Table } from '../iceberg/table.ts';
 /** With more distinct values than this, files are chosen by the range of the values alone. */
 const maxListedValues = 5_000;
 
-/** Conditions that every key in the relation `keys` satisfies, column by column. */
+/** Returns per-column predicates that every key in the relation `keys` satisfies. */
 export const keyFilters = async (
   { connection }: DuckSession,
   table: Table,

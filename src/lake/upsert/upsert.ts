@@ -24,8 +24,8 @@ export type UpsertRows = Pick<ReplaceRequest, 'add' | 'streaming'> & {
   /** The rows of `matched` to remove, with `fileColumn` and `rowColumn`. Default: all of them. */
   readonly remove?: string;
   /**
-   * A relation with those of the keys whose old values must not stay on disk. Every file that holds such a key is
-   * rewritten, even if a delete file already hides the row.
+   * A relation with the keys whose old values must be removed from disk. Every file that contains such a key
+   * is rewritten, even if a delete file already hides the row.
    */
   readonly erase?: string;
   /** For a table with frequent commits: also merge small files once several of about one size have gathered. */
@@ -40,8 +40,9 @@ export type Upsert = AsyncDisposable & {
 };
 
 /**
- * Replaces rows by key, at a cost that follows the change: only files that may hold one of the keys are read, and large
- * files get a delete file unless the table is copy-on-write. The caller may compute the new rows from `matched`.
+ * Replaces rows by key, at a cost proportional to the change: only files that may contain one of the keys are
+ * read, and large files get a delete file unless the table is copy-on-write. The caller may compute the new
+ * rows from `matched`.
  */
 export const openUpsert = async (deps: RewriteDeps, table: Table, request: UpsertKeys): Promise<Upsert> => {
   const { key, keys, columns } = request;
@@ -56,7 +57,8 @@ export const openUpsert = async (deps: RewriteDeps, table: Table, request: Upser
   let matched = `(SELECT ${selected} FROM ${relation}${inRange})`;
   if (keys !== 'all' && plan.files.length > 0) {
     const name = quoteName(`matched_${randomUUID()}`);
-    // DuckDB takes a key range for selective, and would build the join's hash table from the table instead of the keys.
+    // DuckDB assumes that a key range is selective, and would build the join's hash table from the table
+    // instead of the keys.
     await connection.run("SET disabled_optimizers = 'build_side_probe_side, join_order'");
     await connection
       .run(`CREATE TABLE ${name} AS SELECT * FROM ${matched} o SEMI JOIN ${keys} USING (${listOf(key)})`)
@@ -97,8 +99,8 @@ const filesHolding = async (
 const filesPerTier = 8;
 
 /**
- * The files of each full size tier. A table with a commit every few seconds therefore keeps a few dozen files, and a row
- * is rewritten only when its file grows eightfold.
+ * Returns the files to merge: those in a size tier with at least `filesPerTier` files. A table with a commit
+ * every few seconds then keeps a few dozen files, and a row is rewritten only when its file grows eightfold.
  */
 const gatheredFiles = ({ files }: ScanPlan): ScanFile[] => {
   const tierOf = ({ file: { partition, bytes } }: ScanFile): string =>

@@ -81,7 +81,7 @@ const probeOf = (input: ViewInput, definition: string, body: readonly Token[]): 
   return { input, columns, rows: combine(values) };
 };
 
-/** The rows of a probe from one position to another, starting over at its end. */
+/** Returns a probe's rows between two positions, wrapping around at the end. */
 const rowsOf = ({ rows }: Probe, from: number, to: number): Row[] =>
   Array.from({ length: Math.min(to - from, rows.length) }, (_, at) => rows[(from + at) % rows.length] ?? []);
 
@@ -125,7 +125,10 @@ const queriesOf = (
   };
 };
 
-/** How one row that the databases disagree on is shown. */
+/**
+ * Describes one database's result for a finding: its row count, and a sample row that the other database did
+ * not return.
+ */
 const shown = (rows: string[] | Error, others: string[] | Error): string => {
   if (rows instanceof Error) return 'an error';
   const row = rows.find((each) => others instanceof Error || !others.includes(each));
@@ -133,8 +136,9 @@ const shown = (rows: string[] | Error, others: string[] | Error): string => {
 };
 
 /**
- * Evaluates a view in both databases on boundary rows. Undefined: it cannot be evaluated, because its result is not
- * deterministic, it reads a type that the target stores as text, or two of its inputs have one name.
+ * Evaluates a view in both databases on boundary rows. Returns undefined if the view cannot be evaluated: its
+ * result is not deterministic, it reads a type that the target stores as text, or two of its inputs share a
+ * name.
  */
 export const evaluateView = async (
   evaluators: Evaluators,
@@ -171,7 +175,7 @@ export const evaluateView = async (
     const sql = queries(from, to);
     const expected = await orFailure(evaluators.server.query(sql.source).then(lines));
     const found = await orFailure(queryTarget(evaluators.target, sql.target).then(lines));
-    // One row that fails must not hide the others.
+    // Bisect on an error, so that one failing row does not hide differences in the others.
     if ((expected instanceof Error || found instanceof Error) && to - from > 1) {
       await compare(from, (from + to) >> 1);
       await compare((from + to) >> 1, to);

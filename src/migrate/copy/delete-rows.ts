@@ -3,14 +3,20 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import { quotedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 
-/** A table outside the migration that a DELETE reaches. Its rows are affected where `own` equals `referenced` of a deleted row. */
+/**
+ * A table outside the migration that a DELETE can affect. The affected rows are those whose `own` columns
+ * equal the `referenced` columns of a deleted row.
+ */
 type Reached = Readonly<Record<'name' | 'link' | 'own' | 'referenced', string>>;
 
 const columnsOf = (relation: string, numbers: string): string =>
   `(SELECT string_agg(quote_ident(attname), ', ' ORDER BY array_position(${numbers}, attnum))
     FROM pg_attribute WHERE attrelid = ${relation} AND attnum = ANY (${numbers}))`;
 
-/** A deferred key without an action is left out: it is only checked once the rows are back. */
+/**
+ * Finds the outside tables that a DELETE can affect. Deferred NO ACTION foreign keys are skipped, because
+ * they are checked only after the rows are reloaded.
+ */
 const reachedSql = `
   SELECT i.identity AS name, link, own, referenced FROM (
     SELECT conrelid, 'foreign key ' || quote_ident(conname), ${columnsOf('conrelid', 'conkey')}, ${columnsOf('confrelid', 'confkey')}

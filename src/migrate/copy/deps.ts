@@ -5,17 +5,17 @@ import type { Plan } from '../plan/plan-file.ts';
 import type { PlanFiles } from '../plan/plan-folder.ts';
 import type { Failpoint } from './copy-table.ts';
 
-/** What a migration works with. */
+/** The dependencies of a migration. */
 export type MigrateDeps = {
   readonly pool: Pool;
   readonly store: Store;
   readonly clock: () => Date;
-  /** `sqlserver://…` */
+  /** The source's connection URL: `sqlserver://…` */
   readonly source: string;
   readonly target: Pool;
-  /** Host, port and database, without login. */
+  /** The target's host, port and database, without credentials. */
   readonly targetName: string;
-  /** How many bytes of text make a range. */
+  /** The size of one range of COPY text, in bytes. */
   readonly rangeBytes: number;
   readonly report?: (progress: Progress) => void;
   readonly failpoint?: (point: Failpoint) => Promise<void>;
@@ -24,7 +24,7 @@ export type MigrateDeps = {
 export type MigrateRequest = {
   readonly plan: Plan;
   readonly files: PlanFiles;
-  /** What starts the run again. */
+  /** The input needed to restart the run. */
   readonly input?: { readonly name: string; readonly plan: string } | undefined;
   readonly signal?: AbortSignal | undefined;
 };

@@ -5,7 +5,10 @@ import { lengthOf } from '../tsql/typed.ts';
 /** A line that cannot be read. The message has the remedy, and never a value of the file. */
 export class LineError extends Error {}
 
-/** `required`: the target columns that are NOT NULL. `nullMarker`: what stands for NULL in the file. */
+/**
+ * How to read a DMS file. `required` lists the target's NOT NULL columns, and `nullMarker` is the text that
+ * represents NULL.
+ */
 export type Layout = {
   readonly table: PlanTable;
   readonly required: ReadonlySet<string>;
@@ -27,7 +30,7 @@ const withoutNul = ({ source, unstorable }: PlanColumn): string => {
   );
 };
 
-/** What DMS wrote of a column, as PostgreSQL's COPY reads it. */
+/** Converts a value written by DMS to PostgreSQL's COPY text format. */
 const copyValue = (column: PlanColumn, value: string): string => {
   const digits = isBinary(column.type) ? value.replace(/^0x/i, '') : value;
   const text = digits.replace(/[\\\t\n\r\0]/g, (letter) => escapes[letter] ?? withoutNul(column));
@@ -36,14 +39,20 @@ const copyValue = (column: PlanColumn, value: string): string => {
   return hasHundredNanoseconds(column.type) ? text.replace(/(\.\d{6})\d+/, '$1') : text;
 };
 
-/** What the plan reads beside a value: the offset of an instant ends its text, the others are not in the files. */
+/**
+ * Returns the value of a companion column. A time zone offset is parsed from the end of the timestamp; other
+ * companion values are not in DMS files and become NULL.
+ */
 const valueBeside = ({ read }: PlanColumn, value: string): string => {
   const [, sign, hours, minutes] = /([+-])(\d\d):(\d\d)$/.exec(value) ?? [];
   if (!read?.startsWith('DATEPART(tz') || sign === undefined) return '\\N';
   return `${sign}${Number(hours) * 60 + Number(minutes)}`;
 };
 
-/** Whether a value of the column can look like the marker. One with a symbol in it, such as `\N`, was chosen not to. */
+/**
+ * Whether a real value of the column could equal the NULL marker. A marker that contains a symbol, such as
+ * `\N`, is assumed to be unambiguous.
+ */
 const canBeValue = ({ type, targetType }: PlanColumn, marker: string): boolean => {
   if (!/^[\p{L}\p{N} ]*$/u.test(marker)) return false;
   if (isText(type) || targetType === 'text') return marker.length <= lengthOf(type);
@@ -79,7 +88,7 @@ const placesIn = (first: readonly string[], { table, isChange }: Layout): Places
   const hasOperation = extra > 0 && isOperation(first[0]);
   const leading =
     Number(hasOperation) + Number(extra > Number(hasOperation) && isTimestamp(first[Number(hasOperation)]));
-  // The plan does not say where computed columns stand, so further fields could be those.
+  // The plan does not record the positions of computed columns, so extra fields could be computed columns.
   if (extra !== leading || (table.computed.length > 0 && extra > Number(isChange)))
     throw new LineError(
       `expected a header or the ${names.length} columns of ${table.source}, found ${first.length} fields. ` +
@@ -93,8 +102,9 @@ const placesIn = (first: readonly string[], { table, isChange }: Layout): Places
 };
 
 /**
- * Returns a function that writes the lines of a file as COPY text with the plan's columns, after I, U or D in a change file.
- * @throws LineError, as does that function
+ * Returns a function that converts a file's lines to COPY text with the plan's columns. For a change file,
+ * each line starts with I, U or D.
+ * @throws LineError, which the returned function can also throw
  */
 export const lineWriter = (first: readonly string[], layout: Layout) => {
   const { table, required, nullMarker, isChange } = layout;

@@ -12,7 +12,10 @@ import { hasNotes, type MigrationRecord, type Proof } from './record.ts';
 // Releases up to 0.3 kept the state in their own database, and only names in the target. The first command of the
 // installation that began such a migration moves the state to the target.
 
-/** The relations that an earlier release created or adopted. Version 0.2 kept no list: any note stands for the whole plan. */
+/**
+ * Returns the relations that an earlier release created or adopted. Version 0.2 kept no list, so any recorded
+ * file or range implies all of the plan's relations.
+ */
 export const earlierRelations = async (db: Db, plan: Plan): Promise<string[]> => {
   if (await hasNotes(db, 'owned')) {
     const { rows } = await db.query<{ relations: string[] }>(
@@ -45,9 +48,9 @@ const earlierProof = async ({ pool }: MigrateDeps, { name }: Plan): Promise<Proo
 };
 
 /**
- * The record that follows from this installation's own state. Undefined if the installation did not make the copy, and so
- * cannot know whether it was switched. `allowsAlias`: the target may have another address than it had. `token`: of the
- * installation's lease.
+ * Builds the migration record from this installation's own state. Returns undefined if the installation did
+ * not make the copy, and so cannot know whether it was switched. `allowsAlias` accepts a target whose address
+ * has changed. `token` is the fencing token of the installation's lease.
  */
 export const earlierRecord = async (
   deps: MigrateDeps,
@@ -56,7 +59,8 @@ export const earlierRecord = async (
 ): Promise<MigrationRecord | undefined> => {
   if (known?.targetId !== null || known.phase === 'rolled_back') return undefined;
   const { plan, phase, source } = known;
-  // A token that this installation has not reached yet is that of another one, which worked on the target last.
+  // If the target's token is not lower than this installation's, another installation worked on the target
+  // last.
   const { rowCount } = await deps.target.query(
     'SELECT FROM lastro_migrate.migrations WHERE name = $1 AND token < $2',
     [plan.name, String(token)],
@@ -84,7 +88,10 @@ const creation = new RegExp(
   'giu',
 );
 
-/** What the plan's SQL creates by name. Earlier releases did not record routines, or what `transform/` creates. */
+/**
+ * Returns the names of the objects that the plan's SQL creates. Earlier releases did not record routines or
+ * the objects created by `transform/`.
+ */
 const declaredNames = ({ before, after, transform }: PlanFiles): string[] =>
   [...before, ...after, ...transform].flatMap(({ sql }) =>
     [...sql.replace(/--.*|\/\*[\s\S]*?\*\//g, '').matchAll(creation)].flatMap(([, name]) => name ?? []),

@@ -32,13 +32,13 @@ export const migrateKind = 'migrate';
 /** `adopt` takes the rows of the target as they are; `load` replaces them from files. */
 type Command = 'run' | 'adopt' | 'load' | 'validate' | 'cutover' | 'rollback';
 
-/** What a command finds once it has the installation's lease and the target's lock. */
+/** The migration's state after a command has acquired the installation's lease and the target's lock. */
 export type LockedMigration = {
   readonly run: LeasedRun;
   readonly lock: () => RecordLock;
-  /** Undefined if the target has none. */
+  /** The target's migration record, or undefined if it has none. */
   readonly record: MigrationRecord | undefined;
-  /** What this installation last saw, possibly in another target. */
+  /** The migration as this installation last saw it, possibly in another target. */
   readonly known: KnownMigration | undefined;
 };
 
@@ -58,7 +58,9 @@ const newRecord = (deps: MigrateDeps, { plan }: MigrateRequest): MigrationRecord
   ...{ folder: null, pairing: null, proof: null },
 });
 
-/** The target's record. One is written first for a migration that an earlier release began. */
+/**
+ * Reads the target's migration record. If an earlier release began the migration, creates the record first.
+ */
 const currentRecord = async (
   deps: MigrateDeps,
   request: MigrateRequest,
@@ -91,7 +93,11 @@ const currentRecord = async (
   return record;
 };
 
-/** A plan may be edited in its folder, or extended elsewhere. @throws ExpectedError for another plan of the same name */
+/**
+ * Checks that the plan is the recorded one. It may have been edited in its original folder, or extended in
+ * another folder.
+ * @throws ExpectedError for a different plan with the same name
+ */
 const requireSamePlan = async (
   { target, targetName }: MigrateDeps,
   { plan, files, input }: MigrateRequest,
@@ -151,7 +157,10 @@ export const isLiveElsewhere = (
   return record?.id !== known.targetId || known.target !== targetName;
 };
 
-/** The installation keeps one staged copy, and the way back from a cutover needs it. */
+/**
+ * Throws if this installation has cut over to another target. It keeps only one staged copy, which is needed
+ * to roll that cutover back.
+ */
 export const requireNoOtherCutover = (
   deps: MigrateDeps,
   locked: Pick<LockedMigration, 'record' | 'known'>,
@@ -164,7 +173,10 @@ export const requireNoOtherCutover = (
     );
 };
 
-/** Takes the right to change the target and the journal. The plan and source of a cutover are final. */
+/**
+ * Claims the migration with a new fencing token, for writes to the target and the journal. After a cutover,
+ * the recorded plan and source no longer change.
+ */
 export const claimMigration = async (
   deps: MigrateDeps,
   request: MigrateRequest,
@@ -265,7 +277,7 @@ export const withMigrationLease = <Result>(
     work(await openForCopy(deps, request, command, locked)),
   );
 
-/** Takes a step in the target's record, and returns the new phase. @throws FenceLostError */
+/** Applies a step to the phase in the target's record, and returns the new phase. @throws FenceLostError */
 export const stepIn = async (tx: Tx, migration: string, step: Step, proof?: Proof) => {
   const { rows } = await tx.query<Pick<MigrationRecord, 'phase'>>(
     'SELECT phase FROM lastro_migrate.records WHERE migration = $1 FOR UPDATE',
@@ -282,7 +294,8 @@ export const stepIn = async (tx: Tx, migration: string, step: Step, proof?: Proo
 };
 
 /**
- * Moves the migration to its next phase in the target, and shows that in the installation, in one transaction with `also`.
+ * Moves the migration to its next phase in the target, and mirrors the phase in the installation's database
+ * in the same transaction as `also`.
  * @throws FenceLostError
  */
 export const advance = async (
@@ -301,8 +314,9 @@ export const advance = async (
 };
 
 /**
- * The target notes each loaded range by its number in one journal. If another installation has copied to the target, or this
- * one to another target, the numbers mean other rows, and everything is loaded again from the staged text.
+ * Pairs the target with this installation's journal. The target identifies loaded ranges by their numbers in
+ * one journal. If another installation has copied to the target, or this one to another target, those numbers
+ * refer to other rows, so everything is reloaded from the staged text.
  */
 export const pairJournal = async ({ journal, target, record }: LeasedMigration): Promise<void> => {
   const { migration } = journal;
@@ -314,7 +328,7 @@ export const pairJournal = async ({ journal, target, record }: LeasedMigration):
     // Both are null if an earlier release made the copy from this journal.
     if (own !== theirs)
       await tx.query("UPDATE lastro_migrate.ranges SET sha256 = '' WHERE migration = $1", [migration]);
-    // A table that was copied empty has no note, but may have rows now.
+    // A table that was empty when copied has no recorded range, but may have rows now.
     if (theirs !== null)
       await tx.query(
         "INSERT INTO lastro_migrate.ranges SELECT $1, unnest($2::text[]), 1, '' ON CONFLICT DO NOTHING",

@@ -14,24 +14,32 @@ import { forgetDroppedParts, recordParts } from './parts.ts';
 export type TargetObject = {
   readonly class: string;
   readonly oid: number;
-  /** `table`, `view`, `schema` … */
+  /** The object type, such as `table`, `view` or `schema`. */
   readonly type: string;
   readonly identity: string;
 };
 
-/** What users can create and a rollback may drop. OIDs below 16384 belong to the system. */
+/**
+ * SQL for the objects that users can create and a rollback may drop. OIDs below 16384 belong to the system.
+ */
 const catalogs = `(
   SELECT tableoid, oid, xmin FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'f', 'S', 'v', 'm') AND relpersistence <> 't'
   UNION ALL SELECT tableoid, oid, xmin FROM pg_namespace WHERE oid >= 16384 AND nspname NOT LIKE 'pg\\_%'
   UNION ALL SELECT tableoid, oid, xmin FROM pg_collation WHERE oid >= 16384
   UNION ALL SELECT tableoid, oid, xmin FROM pg_proc WHERE oid >= 16384) AS o (classid, oid, writer)`;
 
-/** Without the parts of other objects, such as the sequence of an identity or the functions of an extension. */
+/**
+ * Selects top-level objects, excluding parts of other objects such as an identity's sequence or an
+ * extension's functions.
+ */
 const objectsSql = `SELECT o.classid::regclass::text AS class, o.oid, i.type, i.identity
   FROM ${catalogs}, pg_identify_object(o.classid, o.oid, 0) AS i
   WHERE NOT EXISTS (SELECT FROM pg_depend d WHERE (d.classid, d.objid, d.objsubid) = (o.classid, o.oid, 0) AND deptype IN ('i', 'e'))`;
 
-/** The objects that meet a condition over `o`, which has `classid`, `oid` and `writer`, its xmin. */
+/**
+ * Returns the objects that match a SQL condition on the alias `o`, whose columns are `classid`, `oid` and
+ * `writer` (the catalog row's xmin).
+ */
 export const findObjects = async (db: Db, condition: string, values: unknown[]): Promise<TargetObject[]> =>
   (await db.query<TargetObject>(`${objectsSql} AND (${condition}) ORDER BY i.identity`, values)).rows;
 
@@ -39,7 +47,7 @@ export const findObjects = async (db: Db, condition: string, values: unknown[]):
 export const relationsOf = ({ tables, sequences, views }: Plan): string[] =>
   [...tables, ...sequences, ...views].map(({ target }) => target);
 
-/** Those of the relations that exist. */
+/** Returns the names of the given relations that exist. */
 export const existingRelations = async (db: Db, names: readonly string[]): Promise<string[]> => {
   const { rows } = await db.query<{ name: string }>(
     'SELECT name FROM unnest($1::text[], $2::text[]) AS given (name, path) WHERE to_regclass(path) IS NOT NULL',
@@ -76,7 +84,7 @@ export const relationsNamed = (db: Db, names: readonly string[]): Promise<Target
     [names.map(quotedPath)],
   );
 
-/** The collations that have the names of the plan's now. */
+/** Returns the existing collations that are named like the plan's collations. */
 export const collationsOf = (db: Db, { name }: Plan): Promise<TargetObject[]> =>
   findObjects(
     db,
@@ -86,7 +94,10 @@ export const collationsOf = (db: Db, { name }: Plan): Promise<TargetObject[]> =>
 
 const markerPattern = /\s*\[lastro migrate [\da-f-]{36}\]/g;
 
-/** A visible row whose writer is still in progress is this transaction's, and not that of another session. */
+/**
+ * A SQL condition for catalog rows written by this transaction. A visible row whose writer is still in
+ * progress cannot come from another session.
+ */
 const isWrittenHere = `CASE WHEN age(o.writer) <= 0
   THEN pg_xact_status((pg_current_xact_id()::text::bigint - age(o.writer))::text::xid8) = 'in progress' END`;
 
@@ -94,7 +105,10 @@ const isWrittenHere = `CASE WHEN age(o.writer) <= 0
 export const relationOids = (objects: readonly TargetObject[]): number[] =>
   objects.flatMap((each) => (each.class === 'pg_class' ? each.oid : []));
 
-/** Makes objects the migration's own, with the parts that they have. Their comments are kept before the marker. `file`: see `recordCreated`. */
+/**
+ * Records objects and their parts as owned by the migration, and appends a marker to each object's comment.
+ * For `file`, see `recordCreated`.
+ */
 export const recordOwned = async (
   tx: Tx,
   migration: string,
@@ -117,7 +131,10 @@ export const recordOwned = async (
     await recordParts(tx, migration, 'o.relation = ANY ($2::oid[])', [relationOids(objects)]);
 };
 
-/** Runs `work`, and records the objects that it creates. `file`: the file that it runs, if that runs only once. */
+/**
+ * Runs `work` and records the objects that it creates. `file` is the SQL file that `work` runs, if that file
+ * runs only once.
+ */
 export const recordCreated = async (
   tx: Tx,
   migration: string,
@@ -138,7 +155,7 @@ export const recordCreated = async (
 export type Inventory = {
   /** Recorded objects that the target still has under their names. */
   readonly owned: readonly TargetObject[];
-  /** Those of `owned` that a file of `ddl/` or `views/` is known to have created. */
+  /** The subset of `owned` known to have been created by a file in `ddl/` or `views/`. */
   readonly fromFiles: readonly TargetObject[];
   /** Recorded objects that were renamed, or whose name another object has now. `identity` is the recorded name. */
   readonly mismatches: readonly { readonly identity: string; readonly words: string }[];
@@ -175,7 +192,7 @@ export const inventoryOf = async (db: Db, migration: string): Promise<Inventory>
   return { owned, fromFiles, mismatches };
 };
 
-/** Forgets the objects that were dropped: another tool may create them again. */
+/** Removes dropped objects from the record, because another tool may recreate them. */
 export const forgetDropped = async (tx: Tx, migration: string): Promise<void> => {
   const { owned } = await inventoryOf(tx, migration);
   await tx.query(

@@ -1,9 +1,13 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 
-// PostgreSQL drops the columns, indexes, constraints, triggers, policies, rules, statistics and owned sequences of a relation
-// with it, even without CASCADE. The target records the migration's own by name, because a load recreates constraints.
+// PostgreSQL drops a relation's columns, indexes, constraints, triggers, policies, rules, statistics and
+// owned sequences with it, even without CASCADE. The target records which of these parts the migration owns.
+// It identifies them by name, because a load recreates constraints.
 
-/** Without those that PostgreSQL derives from another part, such as the index of a key or its copy in a partition. */
+/**
+ * SQL for the parts of all relations, excluding parts that PostgreSQL derives from others, such as a key's
+ * index or its copy in a partition.
+ */
 const parts = `(
   SELECT 'pg_class'::regclass::oid, attrelid, attnum::integer, attrelid, a.xmin FROM pg_attribute a JOIN pg_class c ON c.oid = attrelid
     WHERE attnum > 0 AND NOT attisdropped AND attislocal AND relkind IN ('r', 'p')
@@ -18,7 +22,10 @@ const parts = `(
     WHERE classid = 'pg_class'::regclass AND refclassid = classid AND deptype = 'a'
   ) AS o (classid, oid, number, relation, writer), pg_identify_object(o.classid, o.oid, o.number) AS i`;
 
-/** Records the parts that meet a condition over `o`, which has `relation` and `writer`, its xmin. `values` begin at $2. */
+/**
+ * Records the parts that match a SQL condition on the alias `o`, which has the columns `relation` and
+ * `writer` (the catalog row's xmin). `values` are bound from $2.
+ */
 export const recordParts = (
   tx: Tx,
   migration: string,
@@ -47,7 +54,7 @@ export const foreignParts = async (
   return rows.map(({ part }) => part);
 };
 
-/** Forgets the parts that were dropped: someone else may use their names. */
+/** Removes dropped parts from the record, because someone else may reuse their names. */
 export const forgetDroppedParts = (tx: Tx, migration: string): Promise<unknown> =>
   tx.query(
     `DELETE FROM lastro_migrate.parts WHERE migration = $1

@@ -14,7 +14,7 @@ export const phases = [
 export type Phase = (typeof phases)[number];
 
 export type Step =
-  /** Rows begin to be copied, or adopted. */
+  /** Copying or adopting rows has started. */
   | 'copy'
   /** A copy has ended, or a comparison has found a difference. */
   | 'settle'
@@ -57,13 +57,13 @@ const transitions: Readonly<Record<Phase, Row>> = {
   rolled_back: { copy: 'copying', remove: 'rolled_back' },
 };
 
-/** Undefined if the step is not allowed in the phase. */
+/** Returns the phase that a step leads to, or undefined if the step is not allowed in this phase. */
 export const nextPhase = (phase: Phase, step: Step): Phase | undefined => transitions[phase][step];
 
 /** Whether applications may be writing to the target. */
 export const isLive = (phase: Phase | undefined): boolean => phase === 'switching' || phase === 'switched';
 
-/** The coarser `state` of the API, which has no words for three of the phases. */
+/** The API's `state` field, a coarser form of `Phase` that omits three of the phases. */
 export type State = Exclude<Phase, 'rehearsed' | 'switching' | 'returned'>;
 
 export const stateOf = (phase: Phase): State =>

@@ -7,7 +7,7 @@ import type { Phase } from './phases.ts';
 
 // The target holds the state of a migration in the schema lastro_migrate, so that every installation sees the same one.
 
-/** What source and target both had when the source was frozen. */
+/** The signed proof that source and target had the same data when the source was frozen. */
 export type Proof = {
   readonly jws: string;
   /** The proved ranges of each source table, with their root hash (see `rootOf`). */
@@ -26,7 +26,7 @@ export type MigrationRecord = {
   readonly folder: string | null;
   /** Host, port and database of the source. */
   readonly source: string;
-  /** Names the journal that the notes of loaded ranges refer to. */
+  /** Identifies the journal that the target's loaded range numbers refer to. */
   readonly pairing: string | null;
   /** The proof of the last cutover. */
   readonly proof: Proof | null;
@@ -57,7 +57,9 @@ const ownTables = `
 export const hasNotes = async (db: Db, table: string): Promise<boolean> =>
   (await db.query('SELECT WHERE to_regclass($1) IS NOT NULL', [`lastro_migrate.${table}`])).rowCount === 1;
 
-/** Changes nothing, not even in a database that no migration has used. */
+/**
+ * Reads a migration's record from the target. It never writes, even if the database has no migration schema.
+ */
 export const readRecord = async (db: Db, migration: string): Promise<MigrationRecord | undefined> => {
   if (!(await hasNotes(db, 'records'))) return undefined;
   const { rows } = await db.query<MigrationRecord>(
@@ -67,10 +69,13 @@ export const readRecord = async (db: Db, migration: string): Promise<MigrationRe
   return rows[0];
 };
 
-/** Releases up to 0.3 write their own lease's token, and give way to a higher one. They know no phases, so they are kept out. */
+/**
+ * The lowest fencing token. Releases up to 0.3 use their lease's token and yield to a higher one, so this
+ * value locks them out: they do not know about phases.
+ */
 const firstToken = 2n ** 40n;
 
-/** Writes the record and returns a new fencing token, which ends the writes of any earlier command. */
+/** Writes the record and returns a new fencing token, which blocks further writes by any earlier command. */
 export const claimRecord = async (tx: Tx, record: MigrationRecord): Promise<bigint> => {
   const { id, phase, plan, folder, source, pairing, proof } = record;
   await tx.query(ownTables);
@@ -90,7 +95,10 @@ export const claimRecord = async (tx: Tx, record: MigrationRecord): Promise<bigi
 /** The file descriptor of the connection that holds a record's lock. A process that inherits it keeps the lock after a kill. */
 export type RecordLock = number | undefined;
 
-/** Node.js has no public API for the descriptor of a TLS socket. */
+/**
+ * Returns the connection's file descriptor. Uses Node.js internals, because TLS sockets have no public API
+ * for it.
+ */
 const descriptorOf = (client: PoolClient): RecordLock => {
   const { connection } = client as { connection?: { stream?: { _handle?: { fd?: number } } } };
   const fd = connection?.stream?._handle?.fd ?? -1;

@@ -22,7 +22,7 @@ const anotherDatabase = async (): Promise<TestDatabase> => {
 const ids = async ({ pool }: TestDatabase, table = 'p.conta'): Promise<number[]> =>
   (await pool.query(`SELECT id FROM ${table} ORDER BY id`)).rows.map(({ id }) => id);
 
-/** Runs commands on the fixture's target from an installation of its own. */
+/** Returns a function that runs commands on the fixture's target from a second installation. */
 const colleagueOf = async ({ env, plan, target }: CutoverFixture) => {
   const { pool } = await anotherDatabase();
   const own = { ...env, LASTRO_HOME: join(env.LASTRO_HOME ?? '', 'colleague'), MIGRATE_TARGET: target.url };

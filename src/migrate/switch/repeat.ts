@@ -26,7 +26,7 @@ export const proofOf = ({ proof, plan }: MigrationRecord): Proof => {
   return proof;
 };
 
-/** The tables whose rows in the target are not those of the proof. */
+/** Returns the tables whose rows in the target no longer match the proof. */
 const changedInTarget = async ({ target }: MigrateDeps, record: MigrationRecord): Promise<string[]> => {
   const changed = await missingTables(target, record.plan);
   for (const table of record.plan.tables.filter((each) => !changed.includes(each.target))) {
@@ -91,8 +91,8 @@ export const runSwitch = async (held: LeasedMigration, hooks: SwitchHooks): Prom
 };
 
 /**
- * `cutover` after a cutover: runs `--switch` again if source and target are as they were proven. It never copies and never
- * thaws, because applications may be using the target. Returns whether the hook was run.
+ * Handles a repeated `cutover`: runs `--switch` again if source and target still match the proof. It never
+ * copies or thaws, because applications may be using the target. Returns whether the hook was run.
  * @throws ExpectedError if either side has changed
  */
 export const repeatSwitch = async (
@@ -126,7 +126,7 @@ export const repeatSwitch = async (
   }
   const { jws } = proofOf(record);
   await openJournal(held.journal, { plan, source, target: deps.targetName });
-  // Also shows that no other command has taken over meanwhile.
+  // This fenced write also verifies that no other command has taken over in the meantime.
   await advance(held, 'switch', {
     also: (tx) => storeCertificate(tx, { jws, certificate: certificateIn(jws) }),
   });

@@ -16,22 +16,28 @@ import { hashRows } from '../text/rows-hash.ts';
 import { proofOf } from './repeat.ts';
 import { changedPairs, linesIn } from './write-back.ts';
 
-/** The unit in milliseconds, as a fraction, to which SQL Server rounds the types that are finer in the target. */
+/** The rounding unit of SQL Server's coarser time types, in milliseconds, as [numerator, denominator]. */
 const timeUnits: Readonly<Record<string, readonly [number, number]>> = {
   datetime: [10, 3],
   smalldatetime: [60_000, 1],
 };
 
-/** A field in a form that is equal for all values that the source stores alike. `before`: the field to its left. */
+/**
+ * Normalises a field so that values that the source would store identically compare equal. `before` is the
+ * preceding field.
+ */
 const storedField = ({ type, read }: PlanColumn, field: string, before: string | undefined): string => {
-  // An application may leave the offset of an instant out, which the script writes as UTC.
+  // An application may omit a timestamp's offset, and the rollback script then writes it as UTC.
   if (read?.startsWith('DATEPART(tz')) return field === '\\N' || before === '\\N' ? '0' : field;
   const unit = timeUnits[type];
   const time = unit ? Date.parse(`${field.replace(' ', 'T')}Z`) : Number.NaN;
   return unit && !Number.isNaN(time) ? String(Math.round((time * unit[1]) / unit[0])) : field;
 };
 
-/** Returns a function that reduces a row to what the source keeps of it, without the values that the source sets itself. */
+/**
+ * Returns a function that normalises a row to the source's precision and blanks the values that the source
+ * generates itself.
+ */
 const comparer = ({ columns }: PlanTable, source: SourceTable) => {
   const isGenerated = columns.map((column) =>
     source.columns.some(
@@ -76,9 +82,9 @@ const hasChanges = async (
       (await hashRows(mapLines(targetText(deps.target, table), valuesOf))).sha256
     );
   const keyOf = (line: string): string => placeOf(valuesOf(line, true)).join('\t');
-  // Undefined: the row was deleted.
+  // An undefined value means that the row was deleted.
   const expected = new Map(pairs.map(({ copied, found }) => [keyOf(found ?? copied ?? ''), found]));
-  // The source cannot hold two rows whose keys it rounds to one.
+  // The source cannot store two rows whose keys round to the same value.
   if (expected.size < pairs.length) return false;
   let isComplete = true;
   // Reads to the end, because an abandoned read closes the connection.
@@ -91,7 +97,10 @@ const hasChanges = async (
   return isComplete && expected.values().every((found) => found === undefined);
 };
 
-/** @throws ExpectedError if the target has changes since the cutover that the source lacks, or the source is another one */
+/**
+ * Checks that the source has every change made to the target since the cutover.
+ * @throws ExpectedError if a change is missing, or this is not the original source
+ */
 export const requireCarriedBack = (
   deps: MigrateDeps,
   { run }: LockedMigration,

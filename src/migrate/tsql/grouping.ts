@@ -5,7 +5,7 @@ import { familyOf, type Scope, type Typed } from './typed.ts';
 // SQL Server groups strings that differ in trailing blanks, and usually in case, and returns any one of them. PostgreSQL
 // groups by the form in which they are compared, and an aggregate chooses the one to return.
 
-/** The SQL by which GROUP BY, DISTINCT and the set operators tell values apart. */
+/** Returns the SQL expression that GROUP BY, DISTINCT and the set operators use to compare a value. */
 export const groupKeySql = (scope: Scope, value: Typed): string =>
   familyOf(value.type) === 'text'
     ? (comparable(scope, [{ ...value, literal: undefined }])[0] ?? '')
@@ -14,7 +14,10 @@ export const groupKeySql = (scope: Scope, value: Typed): string =>
 /** Whether PostgreSQL groups the value itself as SQL Server does. */
 export const isOwnKey = (scope: Scope, value: Typed): boolean => groupKeySql(scope, value) === value.sql;
 
-/** The value that stands for its group: of several spellings, the first in binary order. `filter`: among these rows. */
+/**
+ * Returns the aggregate that picks a group's value: the first spelling in binary order. `filter` restricts
+ * the rows considered.
+ */
 export const representative = <Value extends Typed>(scope: Scope, value: Value, filter?: string): Value => {
   if (isOwnKey(scope, value)) return value;
   const source = comparedUnder(scope, [value]);

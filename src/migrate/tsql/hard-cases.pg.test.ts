@@ -11,7 +11,10 @@ import type { Environment } from './typed.ts';
 // PostgreSQL evaluates each translation. The expected values follow from the Transact-SQL reference and from published
 // behaviour; no Microsoft server has confirmed them.
 
-/** A query or an expression over the table `t`; its columns `a` and `b` as `type [collation]=value|value;…`; the sorted rows. */
+/**
+ * A test case: a query or expression over table `t`; the columns `a` and `b`, written as `type
+ * [collation]=value|value;…`; and the expected rows, sorted.
+ */
 type Case = readonly [sql: string, table: string, expected: string];
 
 const spellings = 'varchar(5) Latin1_General_CI_AS=SP|sp;varchar(5) Latin1_General_CI_AS=SP';
@@ -221,7 +224,7 @@ const resultOf = ({ sql }: { sql: string }): Promise<string> =>
         .map((row) => row.map((value) => value ?? 'NULL').join(' '))
         .sort()
         .join(),
-    // Class 22 is a value that cannot be computed.
+    // SQLSTATE class 22 means a data exception.
     (error: pg.DatabaseError) => (error.code?.startsWith('22') ? 'ERROR' : error.message),
   );
 

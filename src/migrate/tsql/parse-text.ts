@@ -9,7 +9,7 @@ const trimmed = ({ sql }: Typed): string => `btrim(${sql}::text COLLATE "C")`;
 const timePattern = '(?: +([01]?[0-9]|2[0-3]):([0-5][0-9])(?::([0-5][0-9](?:[.][0-9]{1,3})?))?)?$';
 const unseparated = '^([0-9]{4})([0-9]{2})([0-9]{2})';
 
-/** By style: the pattern of a date, and the groups that have its year, month and day. */
+/** For each CONVERT style, the date pattern and the numbers of its year, month and day groups. */
 const dateStyles: Readonly<
   Record<number, readonly [pattern: string, year: number, month: number, day: number]>
 > = {
@@ -18,8 +18,9 @@ const dateStyles: Readonly<
 };
 
 /**
- * A string in style 103 or 112 as a `timestamp`; undefined for other styles and for constants in another form. SQL Server also
- * reads forms that depend on the session's language. Those raise an error, even if `isTry` makes an invalid date NULL.
+ * Returns SQL that parses a string in style 103 or 112 as a `timestamp`, or undefined for other styles and
+ * for constants in another format. SQL Server also accepts formats that depend on the session's language.
+ * Those raise an error here, even if `isTry` turns invalid dates into NULL.
  */
 export const styledDateSql = (
   value: Typed,
@@ -54,7 +55,7 @@ export const styledDateSql = (
   ].join(' ');
 };
 
-/** An exact number that is already rounded to the scale of a type, or NULL if it is out of its range. */
+/** Returns SQL that casts an already rounded number to an exact type, giving NULL if it is out of range. */
 export const inRangeSql = (number: string, type: string): string => {
   const [precision, scale] = digitsOf({ type });
   const limit = 10n ** BigInt(precision) - 1n;

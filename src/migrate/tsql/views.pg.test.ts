@@ -3,7 +3,7 @@ import { withMigration } from '../../../test/services/sqlserver.ts';
 
 const upper = '(SELECT Id, Cod, UPPER(Nome) AS Nome FROM dbo.Conta) d';
 
-/** A view with the column `x`, and its sorted rows. */
+/** Pairs of a view's query, which has one column `x`, and its expected rows in sorted order. */
 const views = [
   [
     'SELECT Id AS x FROM dbo.Conta WHERE EXISTS (SELECT 1 FROM hist.Conta WHERE hist.Conta.Id = dbo.Conta.Id)',

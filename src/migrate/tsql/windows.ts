@@ -13,7 +13,7 @@ export const neighbour = (
   const what = name.toUpperCase();
   if (!value || familyOf(value.type) === 'other' || baseOf(value.type) === 'datetimeoffset')
     return unsupported(`${what} of ${value?.type}`);
-  // A negative offset is an error in SQL Server, and the other direction in PostgreSQL.
+  // A negative offset is an error in SQL Server, but reverses the direction in PostgreSQL.
   if (offset && !/^\d+$/.test(offset.literal ?? '')) return unsupported(`${what} with a variable offset`);
   const { type } = value;
   const own = value.literal !== undefined && familyOf(type) === 'text' ? `${value.sql}::text` : value.sql;

@@ -1,7 +1,7 @@
 import { type ColumnRule, commonLeniencies } from '../../platform/columns/rule.ts';
 import type { Silver, SilverColumn } from './declaration.ts';
 
-/** The rule of a silver column. */
+/** Returns the parsing rule for a silver column. */
 export const silverRule = ({ rules }: Silver, column: SilverColumn): ColumnRule => {
   const { type, decimal, dateOrder, format, zone } = column;
   const accept = column.accept ?? (rules === 'common' ? commonLeniencies : []);

@@ -28,9 +28,10 @@ const requireDistinct = (header: readonly string[], where: Where): readonly stri
 };
 
 /**
- * The file's titles, and the silver columns that read each: those with its spelling, or else with its letters or, under
- * the common rules, its name. The common rules also name empty and repeated titles, as `lastro load` does.
- * @throws FileError if no column is in the file
+ * Matches a CSV file's column titles to silver columns: by exact spelling, then by normalised spelling, then
+ * (under the common rules) by derived column name. The common rules also name empty and duplicate titles, as
+ * `lastro load` does.
+ * @throws FileError if no declared column is in the file
  */
 export const matchTitles = (
   titles: readonly string[],

@@ -8,7 +8,10 @@ export const requestSlices = ({ source, slices = [] }: PipelineDeclaration): rea
     ? (slices.length > 0 ? slices : [{}]).map((slice) => ({ ...slice, ...source.parent?.slice }))
     : slices;
 
-/** Why a path can match nothing in any response whose list is at `records`. */
+/**
+ * Returns the reason why a path can never match in a response whose list is at `records`, or undefined if it
+ * can.
+ */
 const pathFault = (path: string, records: string | undefined): string | undefined => {
   if (path.split('.').includes('') || /^\$\.|\[(-?\d*|\*)\]|(^|\.)\*(\.|$)/.test(path))
     return 'expected names and positions joined by dots, such as meta.next or data.-1.id';
@@ -18,7 +21,7 @@ const pathFault = (path: string, records: string | undefined): string | undefine
     : `${records} is the list of records; name one by its position, as in ${records}.-1.id for the last`;
 };
 
-/** The placeholders that this pagination gives no value. */
+/** Returns the placeholders for which this pagination supplies no value. */
 const unfilled = (pagination: Pagination): string[] => [
   ...(pagination.kind === 'page' ? [] : ['page']),
   ...(pagination.kind === 'offset' || pagination.kind === 'odata' ? [] : ['offset']),

@@ -7,14 +7,17 @@ type ListEnd = {
 };
 
 type Counted = ListEnd & {
-  /** Records to request a page. The server may give fewer. */
+  /** The number of records to request per page. The server may return fewer. */
   readonly size: number;
   /** The API has no fixed order, so pages cannot be compared. */
   readonly ordered?: false;
 };
 
 type Linked = ListEnd & {
-  /** Records to request a page. A first page of this size on which `at` matches nothing is an error. */
+  /**
+   * The number of records to request per page. It is an error if the first page is full and `at` matches
+   * nothing.
+   */
   readonly size?: number;
 };
 
@@ -59,9 +62,12 @@ export type ParentRequest = {
 
 /** A cursor on the time of a record's last change. */
 export type Incremental = {
-  /** Its path in a record, such as `updated_at`; in a parent record if the parent's request has `{since}`. */
+  /**
+   * The path of the change time in a record, such as `updated_at`. It refers to the parent record if the
+   * parent's request has `{since}`.
+   */
   readonly field: string;
-  /** Default `iso`. A time without an offset is in the pipeline's zone. */
+  /** The time format; default `iso`. A time without an offset is in the pipeline's zone. */
   readonly format?: 'iso' | 'epoch' | 'epoch_ms';
   /** `{since}` is this much before the latest change seen, for changes that become visible late. Default 60. */
   readonly overlapSeconds?: number;

@@ -1,7 +1,8 @@
 import { nextLink } from './link-header.ts';
 import { type ParsedResponse, valueAt } from './response.ts';
 
-// The usual signs that a list continues. They count even if they are not declared, but they cannot end a list.
+// Detects common signs that a list has more pages. They apply even if undeclared, but their absence never
+// ends a list.
 
 export type Page = ParsedResponse & { readonly headers: Readonly<Record<string, string>> };
 
@@ -24,7 +25,10 @@ const linkPath = ({ json, records }: ParsedResponse): string | undefined =>
         return typeof link === 'string' && (numberedLink.test(link) || cursorLink.test(link));
       });
 
-/** If the page links to a next one: where, and the pagination that would follow it. */
+/**
+ * If the page links to a next page, returns a message that says where the link is and which pagination to
+ * declare.
+ */
 export const unfollowedLink = (page: Page): string | undefined => {
   if (nextLink(page.headers['link'] ?? '') !== null)
     return "the Link header names a next page: declare pagination: { kind: 'link' }";

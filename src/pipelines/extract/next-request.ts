@@ -30,9 +30,9 @@ export const sinceOf = (
 };
 
 /**
- * Works out which page follows the one that was read: the next of its list, a child request, or the next request of the
- * set. Returns the capture as bronze keeps it.
- * @throws PaginationLostError a record lacks a value that later requests need
+ * Determines the next page to fetch: the list's next page, a child request, or the set's next request. Also
+ * returns the capture to store in bronze.
+ * @throws PaginationLostError if a record lacks a value that later requests need
  */
 export const nextStep = (
   source: HttpSource | CustomSource,
@@ -93,7 +93,8 @@ const advanceCursor = (
   const hasField = isParent === (parent !== undefined && hasPlaceholder(parent, 'since'));
   const records = hasField ? (response?.records ?? []) : [];
   const times = records.map((record) => timeOf(valueAt(record, incremental.field), incremental, zone));
-  // A record without a time cannot move the cursor. A page without any shows a wrong field or format.
+  // A record without a time cannot move the cursor. If no record on a page has one, the field or format is
+  // wrong.
   if (times.length > 0 && times.every(Number.isNaN)) {
     throw new PaginationLostError(
       `${capture.address}: no record has a time in the format ${incremental.format ?? 'iso'} at "${incremental.field}" (source.incremental)`,

@@ -6,14 +6,19 @@ import { PaginationLostError } from './pagination.ts';
 import { listAt, textOf } from './records.ts';
 import { type ParsedResponse, valueAt, withNumbersAsText } from './response.ts';
 
-/** A total shows that rows were added or removed, but not that they changed places. */
+/**
+ * Whether this pagination can miss reordered rows. A total reveals added or removed rows, but not reordering.
+ */
 const mayHideMoves = (pagination: Pagination | undefined): boolean => {
   if (!pagination || pagination.kind === 'none' || pagination.kind === 'cursor') return false;
   if (pagination.ordered === false) return true;
   return (pagination.kind === 'page' || pagination.kind === 'link') && pagination.total !== undefined;
 };
 
-/** The paths of the fields that identify a record or a parent. Empty if `silver.sql` computes the key; the whole record then stands for it. */
+/**
+ * Returns the paths of the fields that identify a record or a parent. Empty if `silver.sql` computes the key,
+ * in which case the whole record is used as the key.
+ */
 export const keyPathsOf = ({ source, silver: { key, columns } }: Pipeline, isParent: boolean): string[] => {
   if (isParent && source.kind === 'http') return Object.values(source.parent?.slice ?? {});
   return key.every((name) => name in columns)
@@ -21,10 +26,13 @@ export const keyPathsOf = ({ source, silver: { key, columns } }: Pipeline, isPar
     : [];
 };
 
-/** A response in bronze. A parent's page counts no records. */
+/** A response stored in bronze. `records` is 0 for a parent's page. */
 export type StoredPage = { readonly slice: Slice; readonly records: number; readonly body: Uint8Array };
 
-/** Undefined for an accepted response without a list, such as the text of a 404 in `emptyOn`. */
+/**
+ * Parses a stored response. Returns undefined for an accepted response without a list, such as the body of a
+ * 404 listed in `emptyOn`.
+ */
 const storedResponse = (body: Uint8Array, path: string | undefined): ParsedResponse | undefined => {
   try {
     const text = textOf(body);
@@ -40,14 +48,15 @@ export type RepeatedKeys = {
   /** Adds the pages that an interrupted run has read. They are loaded only if their keys matter. */
   readonly resume: (pages: () => AsyncIterable<StoredPage>) => Promise<void>;
   readonly add: (request: PageRequest, read: PageRead) => void;
-  /** @throws PaginationLostError keys were repeated, and the reading before did not repeat the same ones */
+  /** @throws PaginationLostError if keys were repeated, unless the previous pass repeated the same ones */
   readonly requireStable: () => void;
 };
 
 /**
- * Watches the readings of one window for keys that are on two pages of a list. A row that moves to a later page is read
- * twice and pushes another out of sight, so the count still equals the total. A full list would remove that other row,
- * and `{since}` would pass it. Repeats that two readings agree on are the source's own.
+ * Detects keys that appear on two pages of a list within one window. A row that moves to a later page is read
+ * twice and causes another row to be missed, so the count still equals the total. A full list would then
+ * delete the missed row, and `{since}` would skip it. If two passes find the same repeats, they are real
+ * duplicates in the source.
  */
 export const watchRepeatedKeys = (pipeline: Pipeline): RepeatedKeys => {
   const { source, windows } = pipeline;

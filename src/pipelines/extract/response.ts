@@ -3,7 +3,7 @@ import type { HttpSource } from '../definition/declaration.ts';
 import { type HttpResponse, Refusal } from './http.ts';
 import { at, listAt, textOf } from './records.ts';
 
-/** A response's JSON and the records in it. Without `text`, the response had no body that was read. */
+/** A response's JSON and its records. `text` is absent if no body was read. */
 export type ParsedResponse = {
   readonly json: unknown;
   readonly records: readonly unknown[];
@@ -12,7 +12,10 @@ export type ParsedResponse = {
 
 const noRecords: ParsedResponse = { json: [], records: [] };
 
-/** `{}` or `{ "page": 3, "count": 0 }`. An error that is sent with status 200 has a text, a flag or a code. */
+/**
+ * Whether a body has only paging counters, such as `{}` or `{ "page": 3, "count": 0 }`. An error sent with
+ * status 200 would have a message, a flag or a code.
+ */
 const hasOnlyCounters = (json: unknown): boolean =>
   typeof json === 'object' &&
   json !== null &&
@@ -66,7 +69,9 @@ export const parseResponse = (
   return { json, text, records: orRefuse(() => listAt(json, path), 'unexpected_shape', detail) };
 };
 
-/** The result of `work`. Without a `detail`, the refusal quotes the error. */
+/**
+ * Runs `work` and converts any error to a `Refusal`. Without `detail`, the refusal uses the error's message.
+ */
 const orRefuse = <T>(work: () => T, kind: string, detail?: string): T => {
   try {
     return work();

@@ -7,7 +7,7 @@ import { rollbackPipeline } from '../rollback.ts';
 
 let database: TestDatabase;
 let fixture: PipelineFixture;
-/** The body for a query and a path. Undefined: status 500. */
+/** Returns the mock API's body for a query and a path, or undefined to respond with status 500. */
 let answer: (query: Record<string, string>, path: string) => object | undefined;
 let now = 0;
 beforeAll(async () => {

@@ -18,8 +18,9 @@ export type RefreshedGold = {
 };
 
 /**
- * Refreshes a pipeline's own models and those that read its tables, each after what it reads. A model that fails stops
- * only those that read it. With `rebuild`, the pipeline's own models are built even if they are up to date.
+ * Refreshes a pipeline's own models and those that read its tables, in dependency order. A failed model
+ * blocks only the models that read it. With `rebuild`, the pipeline's own models are built even if they are
+ * up to date.
  */
 export const refreshDependentGold = async (
   deps: PipelineDeps,

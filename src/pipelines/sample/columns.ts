@@ -90,7 +90,10 @@ export const sampleColumns = (records: readonly unknown[]): SampleColumn[] => {
   });
 };
 
-/** A column that is filled and unique in the sample, preferably one named like an id; else such a pair. */
+/**
+ * Proposes a key: a column that is non-null and unique in the sample, preferably named like an id, or else a
+ * pair of columns that is.
+ */
 export const sampleKey = (columns: readonly SampleColumn[]): SampleColumn[] | undefined => {
   const rank = ({ name }: SampleColumn): number => {
     const at = [/^(id|uuid)$/, /^(key|code|codigo|number|numero)$/, /^id_|_id$/].findIndex((each) =>

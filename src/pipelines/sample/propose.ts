@@ -109,7 +109,7 @@ const pagingOf = (members: readonly Member[], records: string, key: Proposal['ke
   return { query: '?limit=100', pagination: { kind: 'cursor', at, param: 'starting_after', hasMore } };
 };
 
-/** Names come from the sample, so they are escaped. */
+/** Formats a value as a TypeScript literal. Strings are escaped, because names come from the sample. */
 const literal = (value: unknown): string => {
   if (Array.isArray(value)) return `[${value.map(literal).join(', ')}]`;
   if (isObject(value))

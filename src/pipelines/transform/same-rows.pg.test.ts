@@ -51,7 +51,7 @@ const types = {
   ok: 'boolean',
 } as const;
 
-/** Plain and lenient spellings of each column, a quarter of them with one character mistyped. */
+/** Generates strict and lenient spellings for each column, a quarter of them with one character mistyped. */
 const cellsOf = (mark: '.' | ','): fc.Arbitrary<string>[] =>
   [
     ['Ana', 'a\u0303o', 'NULL', '007', 'x y'],

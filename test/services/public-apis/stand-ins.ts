@@ -1,7 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { type Handler, json } from '../scripted-api.ts';
 
-// List endpoints of three public APIs, as their documentation describes them. Each refuses what its service refuses.
+// Stand-ins for the list endpoints of three public APIs, based on their documentation. Each rejects the same
+// requests as the real service.
 
 const urlOf = (request: IncomingMessage): URL => new URL(request.url ?? '', `http://${request.headers.host}`);
 

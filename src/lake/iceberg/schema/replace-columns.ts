@@ -7,14 +7,19 @@ const typeText = (type: Type | Column['type']): string => JSON.stringify(type).r
 export const isSameType = (a: Type | Column['type'], b: Type | Column['type']): boolean =>
   typeText(a) === typeText(b);
 
-/** Whether Iceberg reads a column's existing values as the other type: the same one, or a wider one. */
+/**
+ * Whether Iceberg can read values of type `from` as type `to`, which must be the same type or a wider one.
+ */
 export const isReadableAs = (from: Type, to: Type | Column['type']): boolean => {
   const [old, next] = [decimalOf(from), typeof to === 'string' ? decimalOf(to) : null];
   if (old && next) return old.scale === next.scale && next.precision >= old.precision;
   return isSameType(from, to) || (from === 'int' && to === 'long') || (from === 'float' && to === 'double');
 };
 
-/** Exactly these columns, in this order. A column whose type is not readable as the new one gets a new field id. */
+/**
+ * Returns schema fields for exactly these columns, in order. A column gets a new field id if its old values
+ * cannot be read as the new type.
+ */
 export const fieldsFor = (
   fields: readonly Field[],
   columns: readonly Column[],
@@ -30,8 +35,9 @@ export const fieldsFor = (
   });
 
 /**
- * The sort order for a schema in which fields were replaced: it follows their names.
- * @throws ExpectedError a partition field would lose its source, which other engines need to read the table's manifests
+ * Returns the sort order for a schema with replaced fields, matching old and new fields by name.
+ * @throws ExpectedError if a partition field would lose its source column, which other engines need to read
+ * the table's manifests
  */
 export const layoutFor = (
   metadata: TableMetadata,

@@ -3,9 +3,10 @@ import type { Table } from '../table.ts';
 import type { SchemaChange } from './evolution.ts';
 
 /**
- * The change that must go with a return to an earlier snapshot, whose files have values only for its own field ids. A
- * column that was replaced since gets its old field back, and added columns stay. With `dropped`, a table that has since
- * lost or renamed a column gets exactly the snapshot's columns, because names no longer tell which field replaced which.
+ * Returns the schema change needed to roll back to an earlier snapshot, whose files use that snapshot's field
+ * ids. A column replaced since then gets its old field back, and added columns stay. With `dropped`, a table
+ * that has since lost or renamed a column gets exactly the snapshot's columns, because names no longer show
+ * which field replaced which.
  */
 export const restoredColumns = (
   { metadata }: Table,

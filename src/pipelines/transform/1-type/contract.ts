@@ -28,11 +28,11 @@ export type ReadingSummary = {
   readonly extras: readonly { readonly column: string; readonly field?: string }[];
   /** Declared columns whose field no record has. */
   readonly missing: readonly string[];
-  /** The most fields of one record that found no column. */
+  /** The largest number of fields in one record that exceeded the limit on new columns. */
   readonly tooMany: number;
 };
 
-/** Modes with their defaults. */
+/** Returns a pipeline's contract modes with the defaults filled in. */
 export const modesOf = ({ silver }: Pipeline): Required<NonNullable<Pipeline['silver']['contract']>> => ({
   table: 'evolve',
   columns: 'evolve',
@@ -40,7 +40,7 @@ export const modesOf = ({ silver }: Pipeline): Required<NonNullable<Pipeline['si
   ...silver.contract,
 });
 
-/** Returns what is wrong with a record, or undefined. */
+/** Compiles a schema into a function that returns a record's first validation error, or undefined. */
 const openSchemaCheck = (schema: RecordSchema): ((record: unknown) => string | undefined) => {
   if (schema instanceof z.ZodType) {
     return (record) => {
@@ -91,7 +91,10 @@ const planColumns = (pipeline: Pipeline, paths: readonly string[]) =>
 
 type Column = ReturnType<typeof planColumns>[number];
 
-/** Holds the contract against the records of one batch, whichever path found their fields. */
+/**
+ * Validates one batch's records against the contract, whether their fields came from the scanner or the
+ * parser.
+ */
 export class Contract {
   /** The canonical texts of the last record: the declared columns, then the `extras`. */
   readonly values: (string | null)[];
@@ -108,7 +111,7 @@ export class Contract {
   #id = 0;
   #isRejected = false;
 
-  /** `known`: see `openNames`. */
+  /** `known` maps undeclared fields to their existing columns; see `openNames`. */
   constructor(pipeline: Pipeline, known: ReadonlyMap<string, string>, report: (fault: Fault) => void) {
     const { silver } = pipeline;
     const paths = fieldPaths(pipeline);
@@ -181,7 +184,10 @@ export class Contract {
     return value === deletes.value ? 'delete' : value === deletes.all ? 'truncate' : 'row';
   }
 
-  /** A value as a text column stores it. Without the common rules, numbers have no exponent and the column's mark. */
+  /**
+   * Formats a value for a text column. Without the common rules, numbers are written without an exponent and
+   * with the column's decimal separator.
+   */
   #asText(text: string, kind: JsonKind, mark = '.'): string {
     return kind === 'number' && this.#pipeline.silver.rules !== 'common'
       ? plainNumber(text).replace('.', mark)

@@ -3,7 +3,10 @@ import type { Pipeline } from '../../definition/declaration.ts';
 import { at } from '../../extract/records.ts';
 import { eventFields } from '../../streams/captured-events.ts';
 
-/** A field that no column reads, by its path: `end.cep` beside a column that reads `end.cidade`. */
+/**
+ * A field that no column reads, identified by its path. For example, `end.cep` if a column reads only
+ * `end.cidade`.
+ */
 export type OtherField = { readonly path: string; readonly text: string | null; readonly kind: JsonKind };
 
 /** A record as the contract sees it. `texts` and `kinds` follow the order of `fieldPaths`. */
@@ -34,7 +37,7 @@ export const parentPaths = (paths: readonly string[]): Set<string> =>
     }),
   );
 
-/** The careful path: the fields of any object that `parseExact` returned. */
+/** The slow path: returns a function that extracts the fields of any object parsed by `parseExact`. */
 export const openFieldReader = (paths: readonly string[]): ((record: object) => Fields) => {
   const [read, parents] = [new Set(paths), parentPaths(paths)];
   const collect = (record: object, prefix: string): OtherField[] =>

@@ -9,8 +9,9 @@ export const maxNewColumns = 150;
 export const variantColumn = (name: string): string => `${name}__texto`;
 
 /**
- * Names the columns of undeclared fields, or returns undefined if there are too many. `known` has the columns of the
- * silver table by field: a field keeps its column, whichever field comes first in a later response.
+ * Returns a function that names the column for an undeclared field, or gives undefined if there are too many.
+ * `known` maps fields to existing silver columns, so that a field keeps its column regardless of field order
+ * in later responses.
  */
 export const openNames = ({ silver }: Pipeline, known: ReadonlyMap<string, string>) => {
   const names = new Map(known);
@@ -29,7 +30,9 @@ export const openNames = ({ silver }: Pipeline, known: ReadonlyMap<string, strin
   };
 };
 
-/** The doc of an undeclared column names its field, also for later runs. */
+/**
+ * Returns the doc string of an undeclared column. It records the source field, which later runs read back.
+ */
 export const fieldDoc = (field: string | undefined): string | undefined =>
   field === undefined ? undefined : `field ${JSON.stringify(field)}`;
 

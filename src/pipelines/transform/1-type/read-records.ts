@@ -5,14 +5,17 @@ import type { Contract, Outcome } from './contract.ts';
 import { fieldPaths, openFieldReader } from './fields.ts';
 import { findList, RecordScanner } from './scan-records.ts';
 
-/** A record's id is its response's index times this, plus its position. It is the same in every process. */
+/**
+ * The multiplier in record ids: id = response index × this + position. Ids are therefore the same in every
+ * process.
+ */
 export const recordsPerResponse = 2 ** 28;
 
 /** Called for each record, while `contract.values` holds its values. */
 type Visit = (position: number, outcome: Outcome) => void;
 
 /**
- * Returns a function that holds the contract against each record of a response.
+ * Returns a function that validates each record of a response against the contract.
  * @throws ContractError if the contract says to stop
  */
 export const openRecordReader = (

@@ -21,7 +21,10 @@ const skipComma = (text: string, from: number): number => {
   return text.charCodeAt(at) === comma ? skipSpace(text, at + 1) : at;
 };
 
-/** Whether the string at `from` is this one, with its quotes. For short texts a loop is faster than `startsWith`. */
+/**
+ * Whether the quoted string at `from` equals `wanted`, which includes its quotes. For short strings a loop is
+ * faster than `startsWith`.
+ */
 const isAt = (text: string, from: number, wanted: string): boolean => {
   for (let at = 1; at < wanted.length; at++)
     if (text.charCodeAt(from + at) !== wanted.charCodeAt(at)) return false;
@@ -67,12 +70,12 @@ type Member = {
   /** The name with its quotes. */
   readonly literal: string;
   readonly path: string;
-  /** Its index in `Fields`, or -1. */
+  /** The member's index in `Fields`, or -1. */
   readonly slot: number;
   readonly children: Level | undefined;
-  /** The last record that had it. */
+  /** The number of the last record that had this member. */
   seenIn: number;
-  /** The member that followed it last time. Most records repeat one order. */
+  /** The member that followed this one last time. Most records list their members in the same order. */
   next: Member | undefined;
 };
 
@@ -80,10 +83,16 @@ type Level = { readonly prefix: string; readonly members: Map<string, Member>; n
 
 const newLevel = (prefix: string): Level => ({ prefix, members: new Map(), next: undefined });
 
-/** Names that are data, such as ids, would otherwise fill the memory. */
+/**
+ * Limits the cached members per object level. Objects keyed by data, such as ids, would otherwise exhaust
+ * memory.
+ */
 const maxMembers = 2_000;
 
-/** A class, because its state changes with every character and V8 compiles fields better than closures. */
+/**
+ * Scans records for their fields. It is a class because its state changes with every character, and V8
+ * optimises fields better than closure variables.
+ */
 export class RecordScanner implements Fields {
   readonly texts: (string | null)[];
   readonly kinds: JsonKind[];

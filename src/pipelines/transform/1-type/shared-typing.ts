@@ -33,11 +33,17 @@ type TypingTask = {
   readonly known: readonly (readonly [string, string])[];
   /** Where an assistant puts its files in the lake's store. */
   readonly prefix: string;
-  /** Release 0.3.0 called it `group`, so its workers fail on this task instead of returning files of another kind. */
+  /**
+   * Release 0.3.0 named this field `group`. The new name makes its workers fail on this task instead of
+   * returning incompatible files.
+   */
   readonly batch: Batch;
 };
 
-/** `key`: of an assistant's files, without their endings. Absent if the run has typed the batch itself. */
+/**
+ * `key` is the store key of an assistant's files, without their extensions. It is absent if the run typed the
+ * batch itself.
+ */
 type TypingResult = { readonly key?: string; readonly summary?: string };
 
 export type SharingDeps = ReadDeps &
@@ -91,7 +97,7 @@ export const typeShared = async (
   }
 };
 
-/** JSON has turned the dates into text. */
+/** Restores a batch's dates, which JSON serialisation turned into strings. */
 const revived = ({ first, captures }: Batch): Batch => ({
   first,
   captures: captures.map((capture) => ({
@@ -103,8 +109,9 @@ const revived = ({ first, captures }: Batch): Batch => ({
 });
 
 /**
- * Types batches for a run that another process holds, until none is left, and returns their number.
- * @throws ExpectedError if this process has another version of the pipeline; ContractError, which the run then meets itself
+ * Types batches for a run owned by another process until none is left, and returns how many it typed.
+ * @throws ExpectedError if this process has another version of the pipeline
+ * @throws ContractError on a violation, which the owning run then encounters too
  */
 export const assistTyping = (
   deps: PipelineDeps & ReadDeps,
@@ -131,7 +138,7 @@ export const assistTyping = (
         await deps.lake.store.put(`${key}.${kind}`, createReadStream(`${path}.${kind}`));
         await rm(`${path}.${kind}`);
       }
-      // As text: a field's name may hold NUL, which jsonb refuses.
+      // The summary is stored as text, because a field name may contain NUL, which jsonb rejects.
       await finish(deps.pool, { key, summary: JSON.stringify(summary) } satisfies TypingResult);
     },
   );

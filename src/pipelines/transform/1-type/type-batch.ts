@@ -41,11 +41,13 @@ export type BatchSummary = ReadingSummary & {
   readonly counts: Readonly<Record<(typeof batchFiles)[number], number>>;
   readonly maxFaultBytes: number;
   readonly rowGroupSize: number;
-  /** The `copyOptions` of the table that `rows` is a valid data file of. */
+  /**
+   * The `copyOptions` used to write `rows`. The file is a valid data file for a table with the same options.
+   */
   readonly format: string;
 };
 
-/** The files are `path` with a dot and their kind. */
+/** A typed batch. Its files are named `<path>.<kind>`. */
 export type TypedBatch = { readonly path: string; readonly summary: BatchSummary };
 
 export type BatchTarget = {
@@ -69,7 +71,7 @@ export const typedColumns = ({ silver }: Pipeline, extras: ReadingSummary['extra
   return [...declared, ...[...fields, ...variants].map((name) => ({ name, type: 'string' as const }))];
 };
 
-/** The table if it has these columns, or else the table that they would create. */
+/** Returns the table if it has these columns, or else the metadata of a new table with them. */
 const formatFor = (
   table: BatchTarget['table'],
   columns: readonly ResultColumn[],

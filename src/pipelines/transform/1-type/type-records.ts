@@ -26,7 +26,10 @@ export type Typed = Tables<'captures' | 'typed' | 'faults'> & {
   readonly notices: readonly string[];
 };
 
-/** With `assistance` and `run`, other workers may type some of the batches. */
+/**
+ * Dependencies for typing records. If `assistance` and `run` are set, other workers may type some of the
+ * batches.
+ */
 export type TypingDeps = Omit<SharingDeps, 'assistance' | 'run'> & {
   readonly [Key in 'assistance' | 'run']?: SharingDeps[Key] | undefined;
 };
@@ -87,7 +90,10 @@ export const typeRecords = async (
   };
 };
 
-/** Batches that are typed side by side may give one column to different new fields. The later one is then typed again. */
+/**
+ * Whether a batch's new column names agree with those already assigned. Batches typed in parallel may give
+ * the same column to different new fields, and the later batch is then typed again.
+ */
 const fitsNames = (
   pipeline: Pipeline,
   names: ReadonlyMap<string, string>,
@@ -101,7 +107,10 @@ const fitsNames = (
 
 const megabyte = 1024 * 1024;
 
-/** A batch is sorted in memory, where a short record takes more than its JSON. Smaller batches can be shared with assistants. */
+/**
+ * Splits captures into batches that can be sorted in memory, where a short record takes more space than its
+ * JSON. Batches are smaller if they are shared with assistants.
+ */
 const batchesOf = (
   captures: readonly IndexedCapture[],
   { memoryBytes, columns, isShared }: { memoryBytes: number; columns: number; isShared: boolean },

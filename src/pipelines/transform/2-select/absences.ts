@@ -4,17 +4,20 @@ import type { CaptureSet } from '../../extract/capture-sets.ts';
 import { count, dropLines, fill, list, type Relation, rejectedSql, type Tables, view } from '../workspace.ts';
 import { newestOf } from './order/rules.ts';
 
-/** At each of these instants the source had only certain keys. Every other key is gone from then on. */
+/**
+ * Instants at which the source's complete set of keys is known. Any other key counts as deleted from that
+ * instant.
+ */
 export type Absences = {
   readonly instants: readonly { readonly mark: string; readonly at: Date }[];
-  /** A relation of the keys that were there, each with the `_mark` of its instant. */
+  /** A relation of the keys that were present, each with the `_mark` of its instant. */
   readonly present: string;
 };
 
 /**
- * A key that a full list lacks is gone. The key of a quarantined record counts as present. If that key cannot be read
- * it could be any, so no absence is derived from its list, nor from a partial list. `present`: the number of keys in
- * the lists.
+ * Finds the keys missing from full lists, which count as deleted. A quarantined record's key counts as
+ * present. No deletions are derived from a partial list, or from a list with an unreadable key, which could
+ * be any key. `present` is the number of keys in the lists.
  */
 export const findAbsences = async (
   session: DuckSession,
@@ -26,7 +29,7 @@ export const findAbsences = async (
   const isKeyless = key.map((column) => `${quoteName(column)} IS NULL`).join(' OR ');
   const isUnknown = isReadable ? isKeyless : 'true';
   const rejected = `${typed} WHERE _registro IN (${rejectedSql(faults)})`;
-  // A view: the keys of a long list would otherwise be stored once more.
+  // A view avoids storing the keys of a long list a second time.
   const present = await view(
     session,
     'present',
@@ -48,9 +51,9 @@ export const findAbsences = async (
 };
 
 /**
- * Finds the records that say that every row is gone, as a TRUNCATE in a source's log does (`deletes.all`). Each key seen
- * before one is deleted at its instant, unless a newer row of that key was seen by then. Drops the older lines that
- * came with it or after it. Undefined if there is none.
+ * Stages the records that delete every row, such as a TRUNCATE in a source's log (`deletes.all`). Each key
+ * seen before such a record is deleted at its instant, unless a newer row of that key was seen by then. Older
+ * lines that arrived with or after it are dropped. Returns undefined if there are no such records.
  */
 export const stageEmptied = async (
   session: DuckSession,
@@ -86,7 +89,8 @@ export const findEmptied = async (
   const newest = newestOf(pipeline);
   const mark = 'epoch_ms(e._seen_at)::VARCHAR';
   const instants = await allRows(session.connection, `SELECT DISTINCT ${mark} AS mark FROM ${emptied} e`);
-  // The remaining lines of the same instant are newer, so those rows exist again. So may lines that were fetched earlier.
+  // The remaining lines of the same instant are newer than the truncation, so those rows exist again. Lines
+  // fetched earlier can be newer too.
   const isNewer = `l._seen_at < e._seen_at AND NOT EXISTS (
     SELECT 1 FROM ${emptied} o WHERE o._seen_at = e._seen_at AND (${list(newest, 'l')}) < (${list(newest, 'o')}))`;
   const again = `SELECT DISTINCT ${list(key, 'l')}, ${mark} AS _mark FROM ${lines} l, ${emptied} e

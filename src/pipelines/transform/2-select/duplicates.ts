@@ -4,8 +4,8 @@ import { count, dropLines, fill, list, quarantineLines, type Relation, type Tabl
 import { newestOf } from './order/rules.ts';
 
 /**
- * Leaves one line for each key, instant and, if it orders all versions, value of `newest`. Returns the number of lines that were repeated or outranked, and the keys
- * that had several lines at any instants.
+ * Keeps one line per key and instant, and per value of `newest` if that orders all versions. Returns the
+ * number of duplicate or superseded lines, and the keys that had several lines at any instants.
  */
 export const removeDuplicates = async (
   session: DuckSession,
@@ -42,7 +42,10 @@ export const removeDuplicates = async (
   };
 };
 
-/** The `_line` of lines that another line of the same key and instant outranks: the greatest by `newest` counts. */
+/**
+ * Returns SQL for the `_line` of each line superseded by another with the same key and instant. The line with
+ * the greatest `newest` wins.
+ */
 const outrankedSql = (lines: string, key: readonly string[], newest: readonly string[]): string => {
   const order = [
     ...newest.map((column) => `${quoteName(column)} DESC NULLS LAST`),
@@ -53,7 +56,10 @@ const outrankedSql = (lines: string, key: readonly string[], newest: readonly st
   return `SELECT _line FROM ${lines} QUALIFY row_number() OVER (PARTITION BY ${list(key)}, _seen_at ORDER BY ${order.join(', ')}) > 1`;
 };
 
-/** The `_registro` of rows of one key and instant that differ, and that `newest` does not order. */
+/**
+ * Returns SQL for the `_registro` of conflicting rows: those with the same key, instant and `newest` values,
+ * but different contents.
+ */
 export const conflictsSql = (lines: string, key: readonly string[], newest: readonly string[]): string => {
   const rank = [...new Set([...key, ...newest])];
   const same = rank.map((name) => `l.${quoteName(name)} IS NOT DISTINCT FROM r.${quoteName(name)}`);

@@ -14,7 +14,7 @@ import { stageEmptied } from './absences.ts';
 
 export type SilverDeps = TypingDeps & { readonly signal?: AbortSignal | undefined };
 
-/** Silver's rows as the responses of some sets have them, before anything is merged. */
+/** The silver rows read from the responses of some capture sets, before any merge. */
 export type Lines = Typed &
   Tables<'selected' | 'lines' | 'dropped'> & {
     readonly emptied?: Relation<'emptied'>;
@@ -24,11 +24,11 @@ export type Lines = Typed &
     readonly count: number;
   };
 
-/** The silver table, its columns, and those of undeclared fields by field. */
+/** Returns the silver table, its columns, and a map from undeclared fields to their columns. */
 export const storedColumns = async ({ lake }: SilverDeps, { name, silver }: Pipeline) => {
   const table = await findTable(lake, silverTable(name));
   const stored = table ? currentSchema(table.metadata).fields : [];
-  // A field's column may have been declared since.
+  // Skip columns that were created for an undeclared field but have since been declared.
   return { table, stored, known: fieldsOf(stored.filter((column) => !(column.name in silver.columns))) };
 };
 
@@ -88,7 +88,10 @@ export const readLines = async (
   return { ...found, emptied: emptying.emptied, notices: [...found.notices, notice] };
 };
 
-/** `ignore` lists fields. A column's name in it would leave the column, and its values, in silver. */
+/**
+ * Throws if `silver.ignore` has a column's name instead of its field's name, which would leave the column and
+ * its values in silver.
+ */
 const requireIgnored = ({ name, silver }: Pipeline, { columns }: Typed): void => {
   for (const [field, column] of fieldsOf(columns)) {
     if (!silver.ignore?.includes(column) || silver.ignore.includes(field)) continue;

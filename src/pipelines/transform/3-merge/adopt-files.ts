@@ -27,12 +27,13 @@ const acceptsTypedFiles = ({ metadata }: Table, key: readonly string[]): boolean
 };
 
 /**
- * Makes typed files data files of the table. A file whose rows all became current is stored as it is, and one that keeps
- * at least half of them is copied without the others, so a quarantined row never reaches the table's files. Files with
- * fewer than `minRows` rows, or in another format, are left to the lake's writer.
+ * Adds typed files to the table as data files. A file whose rows all became current is stored unchanged. A
+ * file that keeps at least half of its rows is copied without the rest, so a quarantined row never reaches
+ * the table's files. Files with fewer than `minRows` rows, or in another format, are left to the lake's
+ * writer.
  *
- * `losers` selects the `_line` of the lines that do not become current as they were typed. `isStored` is the condition
- * that a `_line` is in one of the returned files.
+ * `losers` selects the `_line` of each line that does not become current as typed. The returned `isStored` is
+ * a SQL condition that is true if a `_line` is in one of the returned files.
  */
 export const adoptFiles = async (
   deps: ReadDeps,

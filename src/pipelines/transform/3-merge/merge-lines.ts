@@ -22,7 +22,7 @@ export type MergeScope = {
   readonly reshape?: boolean;
 };
 
-/** A merge with what was read for it. */
+/** The result of a merge, with the captures, validation errors and columns that it read. */
 export type MergedSilver = Omit<Merge, 'counts'> &
   Pick<Lines, 'captures' | 'faults' | 'columns'> & {
     /** `duplicates`: records that repeat another one of the same response, or that a newer one there replaces. */
@@ -106,7 +106,10 @@ export const mergeLines = async (
   };
 };
 
-/** The new versions that a newer record of their own response replaces. They go to the history, but restate nothing. */
+/**
+ * Counts the new versions superseded by a newer record in the same response. They go to the history, but do
+ * not count as restated.
+ */
 const replacedInResponse = async (
   session: DuckSession,
   pipeline: Pipeline,

@@ -24,8 +24,9 @@ import { countConditions, currentSql, historySql, sameKey, versionsSql } from '.
 const minAdoptedRows = 20_000;
 
 /**
- * Merges in this process, at a cost that follows the change. Only the files that may hold one of the keys are read.
- * Versions are computed from key, hash and position alone: a row's other columns are joined afterwards, if it changed.
+ * Merges in this process, at a cost proportional to the change. Only the files that may contain one of the
+ * keys are read. Versions are computed from key, hash and position alone; a row's other columns are joined
+ * afterwards, if it changed.
  */
 export const mergeOnDuckDb = async (
   deps: ReadDeps,
@@ -96,7 +97,7 @@ export const mergeOnDuckDb = async (
       counts.restated + counts.removed > 0
         ? await writeDataFiles(deps, history, `(${historySql(withEnded(decided), columns)})`)
         : [];
-    // The basis is the state that was read: a compaction since then is a conflict.
+    // The change is based on the table state that was read, so a compaction since then causes a conflict.
     return [
       { table: table ?? tables.current, replace: rows.replace, with: [...adopted.files, ...rows.with] },
       rebuild ? { table: history, replace: 'all', with: closed } : { table: history, append: closed },
@@ -117,8 +118,8 @@ export const mergeOnDuckDb = async (
 };
 
 /**
- * The condition that a line's version depends on other lines, if silver has none of the keys. Any other line is its key's
- * only version, so a first load need not sort its keys.
+ * Returns a SQL condition for lines whose version depends on other lines, assuming that silver has none of
+ * the keys. Every other line is its key's only version, so a first load need not sort its keys.
  */
 const contestedSql = (key: readonly string[], { lines, repeatedKeys, absences }: MergeInput): string =>
   [
@@ -129,7 +130,10 @@ const contestedSql = (key: readonly string[], { lines, repeatedKeys, absences }:
     ...(absences?.instants ?? []).slice(0, 2).map(({ mark }) => `_set <> ${quoteText(mark)}`),
   ].join(' OR ');
 
-/** Silver's rows that the merge may end, with null in the columns that the table lacks so far. Undefined if there are none. */
+/**
+ * Returns the silver rows that the merge may replace or delete, with nulls for columns that the table does
+ * not have yet. Undefined if there are none.
+ */
 const oldRows = async (
   deps: ReadDeps,
   table: Table,
@@ -137,7 +141,7 @@ const oldRows = async (
   { lines, columns, absences }: MergeInput,
   held: AsyncDisposableStack,
 ) => {
-  // A full list, or a source that was emptied, may end any row.
+  // A full list or a truncation may delete any row.
   const upsert = held.use(await openUpsert(deps, table, { key, keys: absences ? 'all' : lines }));
   if ((await count(deps.session, `(SELECT 1 FROM ${upsert.matched} LIMIT 1)`)) === 0) return undefined;
   const { fields } = currentSchema(table.metadata);

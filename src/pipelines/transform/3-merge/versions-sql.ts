@@ -3,9 +3,10 @@ import type { Absences } from '../2-select/absences.ts';
 import { list } from '../workspace.ts';
 
 /**
- * The SQL by which captures become versions. Silver is a function of the set of captures: a key's versions are its
- * rows in the source's order, equal neighbours joined. The incremental merge is the same SQL over the current version
- * and the new rows, which is exact because `orderLines` leaves only rows that follow the current version.
+ * SQL that turns captures into row versions. Silver is a function of the set of captures: a key's versions
+ * are its rows in the source's order, with equal consecutive rows merged. The incremental merge runs the same
+ * SQL over the current version and the new rows, which is exact because `orderLines` keeps only rows that
+ * follow the current version.
  */
 
 /** The keys that any of these relations has. */
@@ -30,23 +31,30 @@ export type VersionsInput = {
   /** The columns to carry through, the key among them. */
   readonly columns: readonly string[];
   readonly key: readonly string[];
-  /** New rows: the columns, `hash_linha`, `_deletes`, and their place as `_since` and `_order`. */
+  /**
+   * A relation of the new rows, with `columns`, `hash_linha`, `_deletes`, and the ordering columns `_since`
+   * and `_order`.
+   */
   readonly seen: string;
-  /** Silver's present rows of at least these keys, or undefined. */
+  /** A relation of silver's current rows that covers at least the new rows' keys, or undefined. */
   readonly current: string | undefined;
-  /** `table` holds the rows of `instantsSql`. Without it, the statement lists them. */
+  /**
+   * The instants at which missing keys count as deleted. `table` holds the rows of `instantsSql`; without it,
+   * they are inlined in the statement.
+   */
   readonly absences: (Absences & { readonly table?: string }) | undefined;
   /** Also carry `hash_linha`, `captura_id` and `posicao`. */
   readonly provenance: boolean;
 };
 
 /**
- * The versions that begin or end, in SQL that DuckDB, Trino and Athena read alike: the columns, `valido_desde`, `_stored`
- * (silver has it already), `valido_ate` (null: it holds) and `_removed` (it ended because its key was gone).
+ * Returns SQL, valid in DuckDB, Trino and Athena, for the versions that begin or end. The result has the
+ * given columns, `valido_desde`, `_stored` (already in silver), `valido_ate` (null if still current) and
+ * `_removed` (ended because its key was deleted).
  */
 export const versionsSql = ({ columns, key, seen, current, absences, provenance }: VersionsInput): string => {
   const carried = provenance ? [...columns, 'hash_linha', 'captura_id', 'posicao'] : columns;
-  // `_mark` is what a row says: its hash, or '' if the key is gone.
+  // `_mark` identifies a row's content: its hash, or '' if the key was deleted.
   const events = [
     `SELECT ${list(carried)}, CASE WHEN _deletes THEN '' ELSE hash_linha END AS _mark, _since AS _seen_at, _order, false AS _stored FROM ${seen} AS s`,
   ];

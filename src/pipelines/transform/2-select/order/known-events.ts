@@ -10,8 +10,9 @@ import { conflictsSql } from '../duplicates.ts';
 import { type SilverDeps, selectRows, storedColumns } from '../lines.ts';
 import { newestOf } from './rules.ts';
 
-// An event is what one record says of its key: the key, the columns of `newest`, `_mark` (the row's hash, or '' for a
-// deletion), `_seen_at`, `posicao` and the requested range. Only the events of new lines have a `_line`.
+// An event is one record's observation of its key. It consists of the key, the `newest` columns, `_mark` (the
+// row's hash, or '' for a deletion), `_seen_at`, `posicao` and the requested range. Only the events of new
+// lines have a `_line`.
 
 const valuesOf = (pipeline: Pipeline): string[] => [
   ...new Set([...pipeline.silver.key, ...newestOf(pipeline)]),
@@ -35,7 +36,10 @@ export const lineEvents = async (
     FROM ${lines} JOIN ${stage.close()} USING (captura_id, _set)`;
 };
 
-/** The versions that silver or its history has of the keys of `lines`. Undefined if the table does not exist. */
+/**
+ * Returns a relation with the stored versions of the keys in `lines`, from silver or its history. Undefined
+ * if the table does not exist.
+ */
 export const storedEvents = async (
   deps: SilverDeps,
   pipeline: Pipeline,
@@ -50,7 +54,10 @@ export const storedEvents = async (
   return await fill(deps.session, name, select);
 };
 
-/** Types merged captures again, for their events of the keys of `lines`. Nothing is quarantined or counted. */
+/**
+ * Types already merged captures again, to recover their events for the keys in `lines`. Nothing is
+ * quarantined or counted.
+ */
 export const mergedEvents = async (
   deps: SilverDeps,
   pipeline: Pipeline,
@@ -59,7 +66,8 @@ export const mergedEvents = async (
   const { session } = deps;
   const { key, newest = [] } = pipeline.silver;
   const { known, table } = await storedColumns(deps, pipeline);
-  // The contract was applied when they were merged. A part of a set may lack a field that the set has.
+  // The contract was already enforced at the merge. A subset of a set's captures may lack a field that the
+  // whole set has.
   const contract = { ...pipeline.silver.contract };
   if (contract.columns === 'freeze') contract.columns = 'evolve';
   const lenient = { ...pipeline, silver: { ...pipeline.silver, contract } };
@@ -80,8 +88,8 @@ export const mergedEvents = async (
 };
 
 /**
- * If a merged range lies wholly after one of these captures: the merged captures that end after the first of them starts.
- * Otherwise none, since no range can then be out of order.
+ * Returns the merged captures that end after the earliest of these captures starts. Returns none unless a
+ * merged range lies entirely after one of these captures, because no range can be out of order otherwise.
  */
 export const laterCaptureIds = async (
   db: Db,

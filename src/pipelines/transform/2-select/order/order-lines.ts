@@ -19,7 +19,7 @@ export class LateVersionError extends ExpectedError {
 }
 
 export type OrderedLines = {
-  /** `lines` with `_since` and `_order`, by which a key's versions follow each other. */
+  /** `lines` plus the columns `_since` and `_order`, which order each key's versions. */
   readonly ordered: Relation<'ordered'>;
   readonly deletions: DeletionIndex | undefined;
 };
@@ -32,7 +32,8 @@ type Job = {
 };
 
 /**
- * Orders the lines as their source does (see `orderSql`). On top of silver, it drops the lines that repeat an older version.
+ * Sorts the lines into the source's order (see `orderSql`). In an incremental merge, it also drops lines that
+ * repeat an older version.
  * @throws LateVersionError
  */
 export const orderLines = async (
@@ -97,7 +98,7 @@ const sort = ({ deps, order }: Job, fresh: string, known: readonly string[]): Pr
 const exists = async (session: DuckSession, from: string): Promise<boolean> =>
   (await count(session, `(SELECT 1 FROM ${from} LIMIT 1)`)) > 0;
 
-/** The last word on each of the new keys: its current row, or its deletion. */
+/** Finds the latest stored event for each key of the new lines: its current row or its deletion. */
 const findStored = async (
   job: Job,
   isIndexed: boolean,
@@ -126,7 +127,10 @@ const findStored = async (
   return { events: [...events, merged.events], deletions: { setIds, captures: found } };
 };
 
-/** A truncation ends every row of silver, which is right only if none is newer. @throws LateVersionError */
+/**
+ * Checks that no silver row is newer than a truncation, which would delete every row. @throws
+ * LateVersionError
+ */
 const requireNothingNewer = async (
   { deps, pipeline, order: { newest } }: Job,
   emptied: string,
@@ -144,8 +148,8 @@ const requireNothingNewer = async (
 };
 
 /**
- * Orders new events among known ones. Most increments follow the current rows. Only otherwise is the history read, and
- * the responses of later ranges only if `newest` does not decide.
+ * Orders new events among the known ones. Most increments come after the current rows, so the history is read
+ * only if one does not. The responses of later ranges are read only if `newest` does not decide the order.
  * @throws LateVersionError
  */
 const orderOnTop = async (

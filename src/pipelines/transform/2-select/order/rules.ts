@@ -16,7 +16,7 @@ export const readsByRange = ({ source, windows }: Pipeline, sets: readonly Captu
 };
 
 export type Order = {
-  /** What the versions belong to: the key, and for full lists the list. */
+  /** The columns that group versions: the key, plus the capture set for full lists. */
   readonly group: readonly string[];
   readonly newest: readonly string[];
   readonly byRange: boolean;
