@@ -123,7 +123,7 @@ beforeAll(async () => {
 });
 afterAll(() => opened.disposeAsync());
 
-it(`loses no lease and fires no alert in ${minutes} minutes on a busy machine`, {
+it(`the services lose no lease and fire no alert in ${minutes} minutes on a busy machine`, {
   timeout: (minutes + 5) * 60_000,
 }, async () => {
   const threads = Array.from({ length: busyThreads }, () => new Worker('for (;;);', { eval: true }));
@@ -166,17 +166,20 @@ const outages = [
   },
 ];
 
-it.each(outages)('fires $alert within five minutes of its outage', async ({ alert, begin, end }) => {
-  expect(alerts()).not.toContain(`${alert} firing`);
-  await begin();
-  try {
-    await expect.poll(alerts, { timeout: 300_000, interval: 2_000 }).toContain(`${alert} firing`);
-  } finally {
-    await end();
-  }
-});
+it.each(outages)(
+  'the alert $alert fires within five minutes of its outage',
+  async ({ alert, begin, end }) => {
+    expect(alerts()).not.toContain(`${alert} firing`);
+    await begin();
+    try {
+      await expect.poll(alerts, { timeout: 300_000, interval: 2_000 }).toContain(`${alert} firing`);
+    } finally {
+      await end();
+    }
+  },
+);
 
-it('resolves each of them, and pages nobody for jobs that recover by themselves', async () => {
+it('every outage alert resolves, and no alert fires for jobs that recover by themselves', async () => {
   await expect
     .poll(alerts, { timeout: 600_000, interval: 2_000 })
     .toEqual(expect.arrayContaining(outages.map(({ alert }) => `${alert} resolved`)));

@@ -129,7 +129,7 @@ describe.skipIf(missing)(`the production guide (${missing ?? 'as local processes
     await rm(scratch, { recursive: true, force: true });
   });
 
-  it('builds an image of the compiled package, without source, sandbox or build tools', async () => {
+  it('the Dockerfile builds an image of the compiled package, without source, sandbox or build tools', async () => {
     const app = join(host.image.root, 'app');
     expect((await readdir(app)).sort()).toEqual(['bin', 'dist', 'node_modules', 'package.json']);
     const unwanted = [
@@ -142,7 +142,7 @@ describe.skipIf(missing)(`the production guide (${missing ?? 'as local processes
     expect(unwanted.filter((name) => existsSync(join(app, 'node_modules', name)))).toEqual([]);
   });
 
-  it('installs a desk with the adapter, the pipeline and the alert route of the configuration folder', async () => {
+  it("the guide's installation steps start a desk with the configured adapter, pipeline and alert route", async () => {
     expect(await follow('Installing', checkout)).toMatch(/ok +partners +powers\n +ok +pipelines +fees/);
     // The worker runs the pipeline on its schedule, in a child process.
     await expect
@@ -153,13 +153,13 @@ describe.skipIf(missing)(`the production guide (${missing ?? 'as local processes
     expect((await fetch(`${deskUrl()}/metrics`, { dispatcher })).status).toBe(401);
   });
 
-  it('keeps working after a restart and an upgrade', async () => {
+  it('the desk keeps working after a restart and an upgrade', async () => {
     await follow('Restarting');
     await follow('Upgrading');
     await expectWorkingDesk();
   });
 
-  it('loses no order when the database is destroyed and restored', async () => {
+  it('no order is lost when the database is destroyed and restored', async () => {
     await shell(`kill -QUIT $(cat ${join(host.state, 'postgres.pid')}); rm -rf data/postgres/cluster`);
     await follow('Restoring');
     await expectWorkingDesk();

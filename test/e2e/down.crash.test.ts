@@ -20,7 +20,7 @@ afterAll(async () => {
   await rm(project, { recursive: true, force: true });
 });
 
-it('from a subfolder, status sees lastro up, a withdrawal reaches it, and down stops it', async () => {
+it('from a subfolder, `status`, `access withdraw` and `down` all act on the running `lastro up`', async () => {
   const up = await npmStart(home);
   const { api, issuer, pid } = up.addresses ?? expect.unreachable(up.stderr());
   expect(await lastro('status')).toMatchObject({ home, up: { pid, api }, processes: { api: 1, worker: 1 } });
@@ -35,7 +35,7 @@ it('from a subfolder, status sees lastro up, a withdrawal reaches it, and down s
   expect(await processesNaming(home)).toEqual([]);
 });
 
-it('down stops the database that a killed lastro up left running', async () => {
+it('`lastro down` stops the database that a killed `lastro up` left running', async () => {
   const up = await npmStart(home);
   process.kill((up.addresses ?? expect.unreachable(up.stderr())).pid, 'SIGKILL');
   await up.ended;

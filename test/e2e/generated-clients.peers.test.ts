@@ -109,18 +109,22 @@ describe.each(Object.entries(generators))('an unpatched client from %s', (_, gen
   it.each([
     ['this release', () => desk.url, 'completed'],
     ['a later release', () => `http://127.0.0.1:${(laterRelease.address() as AddressInfo).port}`, 'archived'],
-  ])('places, reads and signs an order at %s', { timeout: 120_000 }, async (_, url, status) => {
-    const token = await desk.token('CRD01', 'orders:read orders:write');
-    const input = JSON.stringify({ url: url(), token, order, signers: ['90000000094', '90000000175'] });
-    const { stdout } = await run(command[0], [command[1], input], { cwd: folder, timeout: 100_000 });
-    expect(JSON.parse(stdout)).toEqual({
-      status,
-      signingState: 'signed',
-      messages: ['envelope.quorum_decided', 'envelope.signed'].map((type) => [
-        type,
-        'CCB-1',
-        { proposal: 7 },
-      ]),
-    });
-  });
+  ])(
+    'a generated client places, reads and signs an order against %s',
+    { timeout: 120_000 },
+    async (_, url, status) => {
+      const token = await desk.token('CRD01', 'orders:read orders:write');
+      const input = JSON.stringify({ url: url(), token, order, signers: ['90000000094', '90000000175'] });
+      const { stdout } = await run(command[0], [command[1], input], { cwd: folder, timeout: 100_000 });
+      expect(JSON.parse(stdout)).toEqual({
+        status,
+        signingState: 'signed',
+        messages: ['envelope.quorum_decided', 'envelope.signed'].map((type) => [
+          type,
+          'CCB-1',
+          { proposal: 7 },
+        ]),
+      });
+    },
+  );
 });

@@ -11,7 +11,7 @@ const read = (path: string): Promise<string> => readFile(new URL(`../../${path}`
 type Schema = { anyOf?: { $ref?: string }[]; properties?: Record<string, { enum?: string[] }> };
 
 describe('docs/orders.md', () => {
-  it('waits until the order is completed, although a slow partner lets the verdict come first', async () => {
+  it("the guide's polling loop waits until the order is completed, even if the verdict arrives first", async () => {
     const lines = (await read('docs/orders.md'))
       .split('\n')
       .filter((line) => /^(field\(\)|until) /.test(line));
@@ -26,7 +26,7 @@ describe('docs/orders.md', () => {
     expect(statuses).toEqual([]);
   });
 
-  it('names exactly the messages that have no orderKey', async () => {
+  it('the guide lists exactly the message types that have no orderKey', async () => {
     const schemas: Record<string, Schema> = JSON.parse(await read('surface/current/openapi.json')).components
       .schemas;
     const types = (schemas['Message']?.anyOf ?? []).flatMap(({ $ref = '' }) => {

@@ -143,7 +143,7 @@ const inLastro = async (areas: readonly string[], sql: string): Promise<SqlValue
   });
 };
 
-it('reads columns that a load widened, at the current and at an older snapshot', async () => {
+it('Trino reads columns that a load widened, at the current and at an older snapshot', async () => {
   expect((await fieldIds('crm.contratos')).filter((id) => !narrowIds.includes(id))).toHaveLength(3);
   expect(await inTrino('rui', 'SELECT contrato, juros, quando FROM crm.contratos ORDER BY 1')).toEqual([
     ['0123', '12.35', '2026-03-16T22:30:00'],
@@ -157,7 +157,7 @@ it('reads columns that a load widened, at the current and at an older snapshot',
 });
 
 describe('the rules of `lastro policies trino`', () => {
-  it('mask recognised values and hide all others', async () => {
+  it('the Trino rules mask recognised values and hide all others', async () => {
     const shown = (await inTrino('rui', 'SELECT contato FROM crm.pessoas ORDER BY id')).flat();
     expect(Object.fromEntries(values.map((value, at) => [value, shown[at]]))).toEqual({
       ...masked,
@@ -165,19 +165,22 @@ describe('the rules of `lastro policies trino`', () => {
     });
   });
 
-  it.each(Object.entries(users))('give %s the rows and values that Lastro gives', async (user, areas) => {
-    const sql = 'SELECT * FROM crm.pessoas ORDER BY id';
-    const expected = await inLastro(areas, sql);
-    expect(expected).toHaveLength({ ana: 4, bia: 9, eva: 0, rui: 21 }[user] ?? -1);
-    expect(await inTrino(user, sql)).toEqual(expected);
-  });
+  it.each(Object.entries(users))(
+    'the Trino rules give the user %s the same rows and values as Lastro',
+    async (user, areas) => {
+      const sql = 'SELECT * FROM crm.pessoas ORDER BY id';
+      const expected = await inLastro(areas, sql);
+      expect(expected).toHaveLength({ ana: 4, bia: 9, eva: 0, rui: 21 }[user] ?? -1);
+      expect(await inTrino(user, sql)).toEqual(expected);
+    },
+  );
 
-  it("show an area's table to no other area", async () => {
+  it("the Trino rules hide an area's table from other areas", async () => {
     expect(await inTrino('ana', 'SELECT id FROM crm.da_area')).toEqual([[1]]);
     expect(await inTrino('bia', 'SELECT id FROM crm.da_area')).toEqual([]);
   });
 
-  it('protect renamed and dropped columns in an older snapshot', async () => {
+  it('the Trino rules protect renamed and dropped columns in an older snapshot', async () => {
     const expected = [[1, '***.982.247-**', null]];
     const select = 'SELECT id, cpf, nome FROM crm.antigas';
     expect(await inLastro(['*'], `${select} AT (VERSION => ${beforeRename.snapshotId})`)).toEqual(expected);
@@ -213,7 +216,7 @@ const shortenTokens = async (issuer: string, api: string): Promise<string> => {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 };
 
-it("keeps reading the REST catalog after a token has expired, with the manual's properties", async () => {
+it('Trino, configured as in the manual, keeps reading the REST catalog after its token expires', async () => {
   const desk = await openDesk({
     env: { LASTRO_HOME: t.home },
     worker: false,

@@ -63,14 +63,14 @@ const helpersOf = (context: () => Context) => {
 
 /** Tests that the stand-in has Athena's limits, and that Lastro stays within them. */
 export const athenaSuite = (context: () => Context): void => {
-  describe('the stand-in', () => standInTests(context));
+  describe('the Athena stand-in', () => standInTests(context));
   describe("Athena's limits", () => limitTests(context));
 };
 
 const standInTests = (context: () => Context): void => {
   const { cluster, fill } = helpersOf(context);
 
-  it('refuses long statements, unsupported statements and types, and more than 100 partitions', async () => {
+  it('the Athena stand-in rejects long statements, unsupported statements and types, and more than 100 partitions', async () => {
     const { lake } = context().fixture;
     await using work = openWork(lake, cluster());
     await expect(work.rows(`SELECT '${'é'.repeat(131_072)}'`)).rejects.toThrow('262144');
@@ -88,7 +88,7 @@ const standInTests = (context: () => Context): void => {
     expect((await twin.changes()).with.length).toBe(0);
   });
 
-  it('cuts timestamps to milliseconds in reads and writes, and pages results', async () => {
+  it('the Athena stand-in truncates timestamps to milliseconds in reads and writes, and paginates results', async () => {
     await using work = openWork(context().fixture.lake, cluster());
     await fill('limits.micros', 'timestamp', micros);
     expect(await work.rows('SELECT count(DISTINCT valor) AS n FROM limits.micros')).toEqual([{ n: 1 }]);
@@ -110,7 +110,7 @@ const limitTests = (context: () => Context): void => {
     ['timestamptz', "TIMESTAMPTZ '2026-01-01 00:00:00.000001Z'", false],
     ['time', "TIME '10:00:00.000001'", false],
     ['uuid', 'uuid()', false],
-  ] as const)('compacts a table with a %s column without changing it', async (type, value, isRemote) => {
+  ] as const)('compaction with Athena configured preserves a %s column', async (type, value, isRemote) => {
     const name = `compacted.of_${type.replace(/\W/g, '')}`;
     await fill(name, type, `(SELECT 1 AS id, ${value} AS valor)`);
     const rows = () => context().fixture.rows(name, 'valor::VARCHAR');
@@ -120,7 +120,7 @@ const limitTests = (context: () => Context): void => {
     expect(await rows()).toEqual(before);
   });
 
-  it('commits no compaction in which Athena cut a timestamp', async () => {
+  it('a compaction is not committed if Athena truncated a timestamp', async () => {
     await fill('compacted.cut', 'timestamp', micros);
     // The cluster is labelled as Trino to skip the type check, so only the checksum protects the table.
     const compacting = withDeps((deps) =>
@@ -135,7 +135,7 @@ const limitTests = (context: () => Context): void => {
     ]);
   });
 
-  it('compacts into more than 100 buckets', async () => {
+  it('compaction on Athena can write more than 100 buckets', async () => {
     await fill('compacted.buckets', 'long', '(SELECT i::INT AS id, i AS valor FROM range(600) t(i))');
     await changePartitioning(context().fixture.lake, 'compacted.buckets', [
       { column: 'id', transform: 'bucket[110]' },
@@ -145,7 +145,7 @@ const limitTests = (context: () => Context): void => {
   });
 
   it.each(['TRANSFORM_ENGINE', 'SQL_ENGINE'])(
-    'keeps the microseconds that a model reads with %s=athena',
+    'a model reads timestamps with microsecond precision when %s=athena',
     async (setting) => {
       const name = `models.${setting.toLowerCase()}`;
       await fill(name, 'timestamp', micros);

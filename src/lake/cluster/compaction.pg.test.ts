@@ -58,7 +58,7 @@ const twoFiles = async (name: string, type: ColumnType, values: [string, string]
     await fixture.write(name, `(SELECT ${at} AS id, ${value} AS valor)`);
 };
 
-it('commits what a cluster compacted only if the rows are the same', async () => {
+it("a cluster's compaction is committed only if it preserves the rows", async () => {
   await twoFiles('demo.texts', 'string', ["'a'", 'NULL::VARCHAR']);
   const compact = (values: string) =>
     compactTable(withEngine('trino', `(SELECT * FROM (VALUES ${values}) v(id, valor))`).deps, 'demo.texts');
@@ -69,7 +69,7 @@ it('commits what a cluster compacted only if the rows are the same', async () =>
   expect(await fixture.rows('demo.texts')).toEqual(before);
 });
 
-it('keeps microseconds away from Athena, in compaction and in models', async () => {
+it('compaction and models do not send tables with microsecond timestamps to Athena', async () => {
   await twoFiles('demo.times', 'timestamp', [
     "TIMESTAMP '2026-01-01 00:00:00.000001'",
     "TIMESTAMP '2026-01-01 00:00:00.000002'",
@@ -90,7 +90,7 @@ it('keeps microseconds away from Athena, in compaction and in models', async () 
   expect(statements).toEqual([]);
 });
 
-it('finds the types that Athena alters, also inside other types', () => {
+it('alteredColumns finds the types that Athena alters, including nested ones', () => {
   const types: ColumnType[] = [
     'time',
     'uuid',
@@ -104,7 +104,7 @@ it('finds the types that Athena alters, also inside other types', () => {
   expect(alteredColumns('trino', columns)).toEqual([]);
 });
 
-it("stays within Athena's statement size when many files go into many partitions", async () => {
+it("compaction stays within Athena's statement size limit for many files and partitions", async () => {
   const { lake } = fixture;
   const columns = [{ name: 'dia', type: 'date' as const }];
   await createTable(lake, 'demo.many', { columns, partitionBy: [{ column: 'dia', transform: 'day' }] });

@@ -86,33 +86,36 @@ describe('the copies of a masked table', () => {
     ),
   );
 
-  it('hides and audits a column that a function is called on with a dot', async () => {
+  it('a query guard hides and audits a column used in a dot-syntax call such as cpf.trim()', async () => {
     expect((await ask('SELECT n, c FROM gold.chained')).rows).toEqual([[null, null]]);
     expect((await ask('SELECT cpf.trim() FROM silver.a')).audited).toEqual(['cpf']);
   });
 
-  it('audits the copy of a personal column that is shown in clear', async () => {
+  it("reading a model's copy of an unmasked personal column is audited", async () => {
     expect(await ask('SELECT avalista FROM gold.chained')).toEqual({
       rows: [[other]],
       audited: ['avalista'],
     });
   });
 
-  it.each(['shifted', 'failing'])('closes gold.%s, whose columns have no mask', async (name) => {
-    await expect(ask(`FROM gold.${name}`)).rejects.toThrow('is restricted');
-  });
+  it.each(['shifted', 'failing'])(
+    'the model gold.%s is restricted because its columns cannot be masked',
+    async (name) => {
+      await expect(ask(`FROM gold.${name}`)).rejects.toThrow('is restricted');
+    },
+  );
 
-  it('hides the hash of a row', async () => {
+  it('the row hash of a masked table is hidden', async () => {
     expect((await ask('SELECT hash_linha FROM silver.a')).rows).toEqual([[null]]);
   });
 
-  it("leaves another person's column out of the access answer", async () => {
+  it('a data access report omits columns that belong to another person', async () => {
     const [record] = (await findInLake(deps, cpf)).find(({ table }) => table === 'silver.a')?.records ?? [];
     expect(record).toMatchObject({ id: '1', cpf, nome: 'Ana Lima' });
     expect(record).not.toHaveProperty('avalista');
   });
 
-  it('lists a model that has only a hash of the CPF, also the second time', async () => {
+  it('an erasure lists a model that has only a hash of the CPF for rebuilding, even when repeated', async () => {
     for (const _ of [1, 2]) {
       const stale = (await erase(cpf)).remaining.flatMap(({ table, ground }) =>
         ground === 'rebuild' ? [table] : [],
@@ -124,7 +127,7 @@ describe('the copies of a masked table', () => {
 });
 
 describe('erasing from a pipeline', () => {
-  it("removes a CPF that indented JSON has as a number, and keeps others' rejected records", async () => {
+  it("an erasure removes a CPF stored as a number in indented JSON, and keeps other people's rejected records", async () => {
     const cpf = '01234567890';
     const rejected = { id: 'x', cpf: other, avalista: cpf };
     const pipeline = pipelineOf('b', () => [{ id: 1, cpf: Number(cpf) }, rejected, ...others]);
@@ -135,7 +138,7 @@ describe('erasing from a pipeline', () => {
     expect(await pipelines.rows('silver.b', 'DISTINCT cpf')).toEqual([{ cpf: other }]);
   });
 
-  it('erases the versions from before a contract ended, once its retention is over', async () => {
+  it("an erasure removes row versions that predate a contract's end once the retention period is over", async () => {
     const cpf = '39053344705';
     let fim: string | null = null;
     const pipeline = pipelineOf('c', () => [{ id: 1, cpf, fim }, ...others], {
@@ -160,7 +163,7 @@ describe('erasing from a loaded table', () => {
     await load({ ...deps, workFolder: fixture.folder }, { ...request, from: [file] });
   };
 
-  it("keeps other people's rejected rows, and those within the retention period", async () => {
+  it('an erasure keeps rejected rows that belong to other people or are within the retention period', async () => {
     const cpf = '39053345183';
     const personal = {
       cpf: { shown: 'masked', erase: 'delete', retain: { from: 'fim', days: 30 } },
@@ -175,7 +178,7 @@ describe('erasing from a loaded table', () => {
     expect(grounds.sort()).toEqual(['retention', 'undeclared']);
   });
 
-  it('lists an undeclared table that has the person only in an earlier snapshot', async () => {
+  it('an erasure lists an undeclared table that contains the person only in an earlier snapshot', async () => {
     const cpf = '39053345000';
     await loadLines(['id,cpf', `1,${cpf}`], { table: 't.b' });
     await loadLines(['id,cpf', `2,${other}`], { table: 't.b', replace: true });

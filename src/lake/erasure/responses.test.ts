@@ -4,7 +4,7 @@ import { withoutRecords } from './responses.ts';
 
 const cpf = '01234567890';
 
-it("removes the person's records from a response, and keeps the others digit for digit", () => {
+it("withoutRecords removes the person's records from a response, and keeps the others digit for digit", () => {
   const other = `{"cpf":"52998224725","gerente":"${cpf}","saldo":12345678901234567890.10}`;
   const body = `[{"serie":1,"dados":[{"cpf":1234567890},${other},{"cpf":"012.345.678-90"}]}]`;
   expect(withoutRecords(body, ['cpf'], cpf)).toBe(`[{"serie":1,"dados":[${other}]}]`);
@@ -13,7 +13,7 @@ it("removes the person's records from a response, and keeps the others digit for
   expect(withoutRecords(`<html>${cpf}`, ['cpf'], cpf)).toBeUndefined();
 });
 
-it('finds a CPF in its usual spellings, but not inside a longer number', () => {
+it('cpfPattern matches a CPF in its usual formats, but not inside a longer number', () => {
   const finds = (text: string): boolean => new RegExp(cpfPattern(cpf)).test(text);
   const spellings = [cpf, 'CPF 012.345.678-90.', '012 345 678 90', '012345678/90', `000${cpf}`, '1234567890'];
   expect(spellings.filter((text) => !finds(text))).toEqual([]);

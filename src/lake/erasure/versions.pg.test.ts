@@ -67,7 +67,7 @@ const textOf = async (name: string): Promise<string> => {
   return JSON.stringify([rows, await fixture.rows(`bronze.${name}`, 'decode(corpo), fatia, endereco')]);
 };
 
-it('erases the versions of a row that have no CPF, and keeps those of whoever had its key before or after', async () => {
+it('an erasure removes row versions without a CPF, and keeps those of other people who had the same key', async () => {
   const cpf = '52998224725';
   const contas = pipeline(
     'contas',
@@ -126,7 +126,7 @@ it('erases the versions of a row that have no CPF, and keeps those of whoever ha
   expect(await fixture.rows('silver.contas', 'nome')).toEqual([{ nome: 'Bento' }, { nome: 'Caio' }]);
 });
 
-it('erases the child requests of a person, and their record in the parent', async () => {
+it("an erasure removes a person's child requests and their record in the parent response", async () => {
   const cpf = '11144477735';
   responses.set('/pessoas', { itens: [{ doc: cpf, nome: 'Bia' }, { doc: other }] });
   responses
@@ -148,7 +148,7 @@ it('erases the child requests of a person, and their record in the parent', asyn
   expect(await fixture.rows('silver.cartoes', 'nome')).toEqual([{ nome: 'Davi' }]);
 });
 
-it('leaves a response readable whose envelope has the CPF', async () => {
+it('a response whose envelope contains the CPF is still readable after an erasure', async () => {
   const cpf = '16899535009';
   responses.set('/extrato', {
     cpf,
@@ -164,7 +164,7 @@ it('leaves a response readable whose envelope has the CPF', async () => {
   expect(await fixture.rows('silver.extrato', 'cpf')).toEqual([{ cpf: other }]);
 });
 
-it('names bronze and silver if the CPF is in an ignored field, and a dropped table during its recovery window', async () => {
+it('an erasure reports bronze and silver if the CPF is in an ignored field, and reports a dropped table during its recovery window', async () => {
   const cpf = '39053344705';
   responses.set('/visitas', [{ id: 1, cpf, nome: 'Eva' }]);
   const silver = { columns: { id: columns.id, nome: columns.nome }, ignore: ['cpf'], key: ['id'] };

@@ -127,14 +127,14 @@ describe('a model over a masked and filtered table', () => {
       'refused',
     ],
     [`SELECT COLUMNS('.*') ${from}`, 'refused'],
-  ])('inherits both, or is closed: %s', async (sql, rows) => {
+  ])("a model inherits its source's mask and row filter, or is restricted: %s", async (sql, rows) => {
     const table = `gold.modelo_${++count}`;
     await build(table, sql);
     expect(await ask(`FROM ${table}`)).toEqual(rows);
     expect((await reviewPolicies(fixture.lake, builtIn)).closed.includes(table)).toBe(rows === 'refused');
   });
 
-  it('opens when it is declassified, which is audited once', async () => {
+  it('a declassified model is readable, and the declassification is audited once', async () => {
     const declassify = 'Só o total';
     for (const _ of [1, 2]) await build('gold.total', `SELECT count(*) AS id ${from}`, { declassify });
     expect(await ask('FROM gold.total')).toEqual([[2]]);
@@ -144,7 +144,7 @@ describe('a model over a masked and filtered table', () => {
     expect(audited.rows).toEqual([{ recurso: 'gold.total' }]);
   });
 
-  it('protects the snapshots of its earlier SQL', async () => {
+  it("snapshots built by a model's earlier SQL stay masked", async () => {
     await build('gold.mudou', `SELECT id, area_id, requisitante_id AS x ${from}`);
     const first = (await loadTable(fixture.lake, 'gold.mudou')).metadata['current-snapshot-id'];
     await build('gold.mudou', `SELECT id, area_id, 'livre' AS x ${from}`);
@@ -152,7 +152,7 @@ describe('a model over a masked and filtered table', () => {
     expect(await ask(`SELECT x FROM gold.mudou AT (VERSION => ${first})`)).toEqual([[masked]]);
   });
 
-  it('is closed if an earlier release built it', async () => {
+  it('a model built by an earlier release is restricted', async () => {
     await create('gold.antigo', ['id', 'area_id', 'cpf'], people, { owner: 'pipelines', readers: 'lake' });
     const modelSources = new Map([['gold.antigo', ['gold.envelopes']]]);
     expect(await ask('FROM gold.antigo', { ...builtIn, modelSources })).toBe('refused');
@@ -162,7 +162,7 @@ describe('a model over a masked and filtered table', () => {
 describe('a policy file', () => {
   const mask = { about: '', personal: { cpf: 'masked' } };
 
-  it('opens no table, and neither does a mask', async () => {
+  it('neither a policy file nor a mask grants access to a restricted table', async () => {
     await create('silver.fechada', ['id', 'area', 'cpf'], people);
     await create('silver.soarea', ['id', 'area', 'cpf'], people, { readers: { areas: ['CRD01'] } });
     for (const policies of [
@@ -176,7 +176,7 @@ describe('a policy file', () => {
     }
   });
 
-  it('applies to an administrator in their areas only, who does not see other tables listed', async () => {
+  it('an administrator can read and list tables only within their own areas', async () => {
     const admin = token('CRD02', 'admin');
     expect(await ask('FROM silver.soarea', builtIn, admin)).toBe('refused');
     expect(await ask('FROM silver.fechada', builtIn, admin)).toBe('refused');
@@ -186,7 +186,7 @@ describe('a policy file', () => {
     expect(await showTable(fixture.lake, builtIn, 'silver.fechada', admin)).toBeNull();
   });
 
-  it('hides a masked value that no rule recognises', async () => {
+  it('a masked value in an unrecognised format is hidden entirely', async () => {
     const hidden = [
       'Maria Souza Lima',
       '12.345.678-9',
@@ -209,7 +209,7 @@ describe('a policy file', () => {
     expect(rows).toEqual([...hidden.map(() => null), ...Object.values(shown)].map((value) => [value]));
   });
 
-  it("covers a pipeline's history and closes its quarantine", async () => {
+  it('a policy on a silver table also masks its history and restricts its quarantine', async () => {
     const own = { owner: 'pipeline metas', readers: 'lake' } as const;
     await create('silver.metas_historico', ['id', 'meta'], `('1', '4')`, own);
     await create('silver.metas_quarentena', ['registro'], `('{"meta":2}')`, own);
@@ -221,13 +221,13 @@ describe('a policy file', () => {
     expect(reads.at(-1)).toEqual({ table: 'silver.metas_quarentena', columns: ['registro'], clear: true });
   });
 
-  it('has its entries without a table reported', async () => {
+  it('the policy review reports entries that match no table', async () => {
     const policies = await policiesOf({ 'gold.devedors': mask, 'ouro.*': mask, 'gold.areas': { about: '' } });
     expect((await reviewPolicies(fixture.lake, policies)).unmatched).toEqual(['gold.devedors', 'ouro.*']);
   });
 });
 
-it('audits personal columns that are read through a pivot', async () => {
+it('personal columns read through a PIVOT are audited', async () => {
   reads.length = 0;
   await ask(`SELECT p FROM gold.envelopes PIVOT (count(area_id) FOR area_id IN ('CRD01')) p`);
   expect(reads).toMatchObject([{ columns: ['requisitante_id'] }]);
@@ -297,7 +297,7 @@ describe('random chains of loads, pipelines, models, views and policy files', ()
   });
   let count = 0;
 
-  it('show no token a value that it could not read in the source', async () => {
+  it('derived tables never show a token a value that it could not read in the source', async () => {
     let open = 0;
     await fc.assert(
       fc.asyncProperty(chains, async ({ declaredIn, shown, isFiltered, writer, readsHistory, links }) => {

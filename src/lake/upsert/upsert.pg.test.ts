@@ -48,7 +48,7 @@ const storedNames = async (name: string): Promise<unknown[]> => {
 const visible = (name: string) =>
   fixture.rows(name, {}, 'SELECT count(*)::int AS n, max(name) FILTER (id = 7) AS name FROM t');
 
-it('writes a delete file and one row for one row of a large file', async () => {
+it('upserting one row of a large file writes a delete file and a one-row data file', async () => {
   await updatedTable('u.deletes');
   const files = await tableFiles(deps.lake, await loadTable(deps.lake, 'u.deletes'));
   expect(files.map(({ content, records }) => `${content} ${records}`).sort()).toEqual([
@@ -59,12 +59,12 @@ it('writes a delete file and one row for one row of a large file', async () => {
   expect(await visible('u.deletes')).toEqual([{ n: 30_000, name: 'new' }]);
 });
 
-it('rewrites the file of a copy-on-write table', async () => {
+it('an upsert rewrites the data file of a copy-on-write table', async () => {
   await updatedTable('u.copied', { 'write.merge.mode': 'copy-on-write' });
   expect(await storedNames('u.copied')).toEqual(['new']);
 });
 
-it('erases the earlier versions of a key that delete files hide', async () => {
+it('an upsert with `erase` removes earlier versions of a key that delete files hide', async () => {
   await updatedTable('u.erased');
   expect(await storedNames('u.erased')).toEqual(['new', 'secret']);
   await upsert('u.erased', row('nobody'), { erase: row('') });
@@ -72,7 +72,7 @@ it('erases the earlier versions of a key that delete files hide', async () => {
   expect(await visible('u.erased')).toEqual([{ n: 30_000, name: 'nobody' }]);
 });
 
-it('removes a hidden row from its file when rows are deleted by value', async () => {
+it('deleting rows by value also removes a hidden row from its data file', async () => {
   await updatedTable('u.deleted');
   const deleted = await deleteRows(deps, 'u.deleted', [{ column: 'name', op: '=', value: 'secret' }]);
   expect(deleted).toMatchObject({ rows: 0, files: 1 });
@@ -80,7 +80,7 @@ it('removes a hidden row from its file when rows are deleted by value', async ()
   expect(await visible('u.deleted')).toEqual([{ n: 30_000, name: 'new' }]);
 });
 
-it.each(['filename', 'file_row_number'])('upserts and filters by a column named %s', async (column) => {
+it.each(['filename', 'file_row_number'])('upserts and filters work on a column named %s', async (column) => {
   const name = `u.${column}`;
   const columns = [
     { name: column, type: 'string' },

@@ -12,7 +12,7 @@ CREATE VIEW dbo.vTipo AS WITH c AS (SELECT dbo.Conta.Id, Tipo FROM dbo.Conta) SE
 GO
 CREATE VIEW dbo.vGrande AS SELECT v.* FROM vPorUf v WHERE Total > 1000;`;
 
-it('evaluates views on boundary rows, and moves them', () =>
+it('a migration evaluates views on boundary rows and creates them in the target', () =>
   withMigration(accounts, async ({ assess, move, target }) => {
     const { findings, rehearsal } = await assess();
     expect(findings.map(({ id }) => id)).toEqual(['case:dbo.Conta']);
@@ -24,7 +24,7 @@ it('evaluates views on boundary rows, and moves them', () =>
     expect(rows).toEqual([{ total: '15.0000', tipo: 'PF' }]);
   }));
 
-it('reports a view that the source evaluates differently on rows that it does not have yet', () =>
+it('the assessment reports a view whose translation differs only on rows that the source does not have yet', () =>
   withMigration(
     accounts,
     async ({ assess }) => {
@@ -41,7 +41,7 @@ it('reports a view that the source evaluates differently on rows that it does no
     },
   ));
 
-it('does not translate = NULL in a view that was created with ANSI_NULLS OFF', () =>
+it('a view that uses = NULL under ANSI_NULLS OFF is reported instead of translated', () =>
   withMigration(
     `CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Pai int NULL)
 GO
@@ -57,7 +57,7 @@ CREATE VIEW dbo.vFilha AS SELECT Id FROM dbo.Conta WHERE Pai IS NOT NULL`,
     },
   ));
 
-it('cuts over a memory-optimized table outside a snapshot, and keeps every digit of a sql_variant', () =>
+it('a cutover reads a memory-optimized table outside a snapshot, and keeps every digit of a sql_variant', () =>
   withCutover(
     `ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON
 GO

@@ -40,7 +40,7 @@ beforeAll(async () => {
 
 afterAll(() => fixture.close());
 
-it("reads DMS's default CSV, in which NULL is only a string where it cannot be anything else", async () => {
+it("adopt reads DMS's default CSV, and treats the text NULL as a string only in a NOT NULL text column", async () => {
   const files = {
     [load]: '1,Ana,NULL,NULL,NULL\n2,Rui,SP,a,1\n',
     '20261130-101500123.csv': 'I,3,Bia,RJ,b,2\nD,2,NULL,NULL,NULL,NULL\n',
@@ -51,7 +51,7 @@ it("reads DMS's default CSV, in which NULL is only a string where it cannot be a
   ]);
 });
 
-it('applies change files in the order of their names, whatever their folders', async () => {
+it('adopt applies DMS change files in name order, regardless of their folders', async () => {
   const files = {
     [load]: `${header}1,Ana,SP,a,1\n`,
     '30/11/2026/20261130-101500123.csv': `Op,${header}U,1,Ana,SP,a,3\n`,
@@ -82,28 +82,31 @@ it.each([
   ['a change without a key', '20261201-1.csv', `I,${row}U,NULL,Segredo,SP,a,1\n`, /line 2: Id is NULL/],
   ['cut gzip data', `${load}.gz`, gzipSync(row).subarray(0, 20), /line 1: the gzip data is cut/],
   ['no Parquet', 'LOAD00000001.parquet', row, /parquet: it is not a readable Parquet file/],
-])('names the file, line and remedy for %s, and no value', async (_, name, content, words) => {
-  const error = await adopt({ [name]: content }).catch((found: unknown) => found);
-  expect(error).toBeInstanceOf(ExpectedError);
-  expect(String(error)).toContain(`dbo/Cliente/${name}`);
-  expect(String(error)).toMatch(words);
-  expect(String(error)).not.toContain('Segredo');
-});
+])(
+  'the error for a DMS file with %s gives the file, line and remedy, but no data',
+  async (_, name, content, words) => {
+    const error = await adopt({ [name]: content }).catch((found: unknown) => found);
+    expect(error).toBeInstanceOf(ExpectedError);
+    expect(String(error)).toContain(`dbo/Cliente/${name}`);
+    expect(String(error)).toMatch(words);
+    expect(String(error)).not.toContain('Segredo');
+  },
+);
 
-it('reads only the key of a deletion, and characters that span two blocks', async () => {
+it('adopt reads only the key of a DMS deletion, and decodes characters that span two blocks', async () => {
   const rows = Array.from({ length: 2_000 }, (_, at) => `${at},${'€'.repeat(40)},SP,a,1`);
   const found = await adopt({ [load]: rows.join('\n'), '20261201-1.csv': 'D,0,,,,\n' });
   expect(found).toEqual(rows.slice(1).map((each) => `(${each}.0000)`));
 });
 
-it('names the constraint that changes violate, and no value', async () => {
+it('the error for DMS changes that violate a constraint names the constraint, but no data', async () => {
   await fixture.target.pool.query('ALTER TABLE p.cliente ADD CONSTRAINT positiva CHECK (renda > 0)');
   const error = await adopt({ '20261201-1.csv': 'I,1,Segredo,SP,a,-1\n' }).catch((found: unknown) => found);
   expect(String(error)).toMatch(/20261201-1.csv: the changed rows violate positiva/);
   expect(inspect(error)).not.toContain('Segredo');
 });
 
-it("follows the plan's rule for U+0000", async () => {
+it("adopt applies the plan's rule for U+0000 to DMS files", async () => {
   await fixture.review(({ tables }) => Object.assign(tables[0]?.columns[1] ?? {}, { unstorable: 'escape' }));
   expect(await adopt({ [load]: '1,a\0b,SP,a,1\n' })).toEqual(['(1,"a\\\\u0000b",SP,a,1.0000)']);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { checkCutoverModel } from '../../../test/crash/cutover-model.ts';
 
-it('keeps its guarantees in 12 random sequences of two installations on two targets', async ({
+it('the cutover invariants hold in 12 random command sequences by two installations on two targets', async ({
   annotate,
 }) => {
   const totals = new Map<string, number>();

@@ -23,7 +23,7 @@ const execute = async (connectionString: string, sql: string): Promise<void> => 
   await client.query(sql).finally(() => client.end());
 };
 
-it('does not take a copy of the live target, or of the source, for the original', () =>
+it('cutover and rollback do not mistake a copy of the live target or of the source for the original', () =>
   withCutover(source, async (fixture) => {
     const { target, migrate, plan, cutover, hooks } = fixture;
     const rollback = (url: string, ...options: string[]) =>

@@ -31,7 +31,7 @@ const colleagueOf = async ({ env, plan, target }: CutoverFixture) => {
 };
 
 describe('a cutover', () => {
-  it('is rehearsed on one target, and then proven again for another', () =>
+  it('a cutover can be rehearsed on one target and then proven again for another', () =>
     withCutover(source, async ({ server, target, cutover, hooks }) => {
       expect((await cutover('--rehearse')).notProven?.join()).toContain('This was a rehearsal');
       expect(await hooks()).toEqual(['freeze', 'thaw']);
@@ -45,7 +45,7 @@ describe('a cutover', () => {
       expect(await ids(production)).toEqual([1, 2, 3]);
     }));
 
-  it('of a second target is refused until the first has returned', () =>
+  it('a cutover to a second target is refused until the first has been returned to the source', () =>
     withCutover(source, async ({ migrate, plan, cutover, hooks }) => {
       await cutover();
       const production = await anotherDatabase();
@@ -61,7 +61,7 @@ describe('a cutover', () => {
       expect(await ids(production)).toEqual([1, 2]);
     }));
 
-  it('repeats a failed switch only while source and target are as they were proven', () =>
+  it('a cutover retries a failed switch only if source and target still match the proof', () =>
     withCutover(source, async ({ server, target, migrate, plan, cutover, hooks, when }) => {
       await expect(cutover('--switch', 'exit 3')).rejects.toThrow('failed with 3');
       expect(await readMigration(target.pool, 'p')).toMatchObject({ phase: 'switching' });
@@ -82,7 +82,7 @@ describe('a cutover', () => {
       expect(await hooks()).toEqual([]);
     }));
 
-  it('is repeated after a return to the source, once the source has the changes of the target', () =>
+  it("a cutover can be repeated after a rollback, once the source has the target's changes", () =>
     withCutover(source, async ({ server, target, migrate, plan, cutover, hooks }) => {
       await cutover();
       await target.pool.query(
@@ -100,7 +100,7 @@ describe('a cutover', () => {
       expect(await ids(target)).toEqual([2, 3, 4]);
     }));
 
-  it('protects the target from another installation, which may work on it before', () =>
+  it('another installation can work on the target before a cutover, but not after it', () =>
     withCutover(source, async (fixture) => {
       const { target, cutover } = fixture;
       const colleague = await colleagueOf(fixture);
@@ -116,7 +116,7 @@ describe('a cutover', () => {
       expect(await ids(target)).toEqual([1, 2, 3]);
     }));
 
-  it('by version 0.3 is adopted by its installation, and refused to any other', () =>
+  it('a cutover made by version 0.3 is adopted by its own installation and refused to any other', () =>
     withCutover(source, async (fixture) => {
       const { target, migrate, plan, cutover } = fixture;
       await cutover();
@@ -136,7 +136,7 @@ describe('a cutover', () => {
 });
 
 describe('a rollback', () => {
-  it('keeps a schema that was there before, and one that has other objects', () =>
+  it('a rollback keeps a schema that already existed or that contains other objects', () =>
     withCutover(source, async ({ migrate, plan, target }) => {
       const other = await anotherDatabase();
       await other.pool.query('DROP SCHEMA public CASCADE; CREATE SCHEMA public');
@@ -151,7 +151,7 @@ describe('a rollback', () => {
       await target.pool.query("SELECT 'azul'::p.cor");
     }));
 
-  it('knows its tables by OID or marker, and drops nothing if one was replaced', () =>
+  it('a rollback identifies its tables by OID or marker, and drops nothing if one was replaced', () =>
     withCutover(source, async ({ migrate, plan, target }) => {
       await target.pool.query(
         'ALTER TABLE p.conta RENAME TO copia; CREATE TABLE p.conta (LIKE p.copia INCLUDING ALL)',
@@ -168,7 +168,7 @@ describe('a rollback', () => {
       expect(await migrate('rollback', plan)).toEqual({ removed: ['p.conta', 'p.outra'] });
     }));
 
-  it('keeps a view of a user that took the name of one of the plan', () =>
+  it("a rollback keeps a user's view that has the name of a view in the plan", () =>
     withCutover(source, async ({ migrate, plan, target }) => {
       await writeFile(join(plan, 'ddl/50-ids.sql'), 'CREATE VIEW ids AS SELECT id FROM conta');
       await migrate('run', plan);
@@ -178,7 +178,7 @@ describe('a rollback', () => {
       await expect(migrate('rollback', plan)).rejects.toThrow('p.ids is not the view that it created');
     }));
 
-  it('is refused in a wrong target and with another plan of the same name, and the journal is kept', () =>
+  it('a rollback is refused for the wrong target or another plan of the same name, and the journal is kept', () =>
     withCutover(source, async ({ migrate, plan, target }) => {
       const before = await readMigration(target.pool, 'p');
       const wrong = ['--target', (await anotherDatabase()).url];

@@ -6,7 +6,7 @@ import { withCutover } from '../../../test/services/cutover.ts';
 const script = `CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Nome varchar(20) NULL);
   INSERT INTO dbo.Conta VALUES (1, 'a'), (2, 'b')`;
 
-it('keeps what was added to a migrated table by hand, and removes what the plan added', () =>
+it('a rollback refuses to drop objects added by hand to a migrated table, but drops those the plan added', () =>
   withCutover(script, async ({ migrate, plan, target }) => {
     await writeFile(join(plan, 'ddl', '90_own.sql'), 'CREATE INDEX planned ON conta (nome)');
     await migrate('run', plan);
@@ -28,7 +28,7 @@ it('keeps what was added to a migrated table by hand, and removes what the plan 
     expect((await target.pool.query('TABLE p.numero')).rowCount).toBe(1);
   }));
 
-it('replaces no rows whose deletion would reach a table outside the plan', () =>
+it('a migration refuses to replace rows if deleting them would affect a table outside the plan', () =>
   withCutover(script, async ({ migrate, plan, target, server }) => {
     const dms = join(plan, '..', 'dms');
     await mkdir(join(dms, 'dbo', 'Conta'), { recursive: true });

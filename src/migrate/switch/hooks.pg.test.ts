@@ -10,7 +10,7 @@ import { openMigrationFrom } from '../../../test/services/sqlserver.ts';
 const script = 'CREATE TABLE dbo.Conta (Id int PRIMARY KEY)';
 const lastro = fileURLToPath(new URL('../../entry/lastro.ts', import.meta.url));
 
-it('refuses an empty hook, and reports why a thaw that failed was run', () =>
+it('a cutover rejects an empty hook, and reports the original error if the thaw also fails', () =>
   withCutover(script, async ({ cutover }) => {
     for (const hook of ['--freeze', '--thaw', '--switch'])
       await expect(cutover(hook, '')).rejects.toThrow(`${hook}: the command is empty`);
@@ -20,7 +20,7 @@ it('refuses an empty hook, and reports why a thaw that failed was run', () =>
   }));
 
 it(
-  'keeps another installation out until a killed cutover has thawed the source',
+  'another installation is locked out until a killed cutover has thawed the source',
   () =>
     withCutover(script, async ({ plan, env, target, server }) => {
       const marks = join(plan, '..', 'marks');

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
 
-it('thaws only after the freeze has ended, if the cutover is killed during it', async () => {
+it('if a cutover is killed during the freeze, the thaw runs only after the freeze has ended', async () => {
   const program = `
     import { guardThaw } from ${JSON.stringify(new URL('./hooks.ts', import.meta.url).href)};
     await guardThaw('echo thaw').freeze('echo begins; kill -9 ' + process.pid + '; sleep 0.3; echo ends');`;

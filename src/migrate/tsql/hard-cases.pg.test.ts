@@ -238,23 +238,23 @@ beforeAll(async () => {
 
 afterAll(() => database.drop());
 
-it.each(cases)('%s over %s gives %s', async (sql, table, expected) => {
+it.each(cases)('the translation of %s over %s returns %s', async (sql, table, expected) => {
   expect(await resultOf(translated(sql, table))).toBe(expected);
 });
 
-it.each(refused)('%s is a finding', (sql, table) => {
+it.each(refused)('%s is reported as untranslatable', (sql, table) => {
   expect(() => translated(sql, table)).toThrow(UntranslatableError);
 });
 
-it('fails on a date in a form that SQL Server may read differently, even in TRY_CONVERT', async () => {
+it('a translated TRY_CONVERT raises an error for a date format that SQL Server may parse differently', async () => {
   expect(await resultOf(translated('TRY_CONVERT(date, a, 103)', 'varchar(20)=4 Mar 2026'))).toBe('ERROR');
 });
 
-it('rounds a datetime to milliseconds below compatibility level 130', async () => {
+it('a translated comparison rounds a datetime to milliseconds below compatibility level 130', async () => {
   const table = 'datetime=2026-03-04 10:00:00.003;datetime2(3)=2026-03-04 10:00:00.003';
   expect(await resultOf(translated('IIF(a = b, 1, 0)', table, { roundsDatetime: true }))).toBe('1');
 });
 
-it('knows that STRING_AGG without WITHIN GROUP has no order', () => {
+it('STRING_AGG without WITHIN GROUP is marked as having no defined order', () => {
   expect(translated("STRING_AGG(a, ',')", 'varchar(5)=x').volatility).toContain('order');
 });

@@ -23,7 +23,7 @@ CREATE TABLE hist.Conta (Id int PRIMARY KEY);
 INSERT INTO dbo.Conta VALUES (1, 'a', 'Ana'), (2, 'b', 'Rui'); INSERT INTO hist.Conta VALUES (2)
 ${views.map(([query], at) => `GO\nCREATE VIEW dbo.v${at} AS ${query}`).join('\n')}`;
 
-it('creates views over tables of the same name, and over strings of different collations', () =>
+it('a migration creates views over same-named tables and over strings with different collations', () =>
   withMigration(source, async ({ move, target }) => {
     await move();
     for (const [at, [query, expected]] of views.entries()) {

@@ -52,7 +52,7 @@ describe('a server that caps pages at 100 records', () => {
   const pages = { path: '/?at={page}', pagination: { kind: 'page', size: 200 } } as const;
   const page = (n: number) => ids(250).slice((n - 1) * 100, n * 100);
 
-  it('is read up to its total, and fails if it ends before that', async () => {
+  it('a list with capped pages is read up to its total, and fails if it ends early', async () => {
     const source = { ...pages, pagination: { ...pages.pagination, total: 'total' } };
     api = ({ url }) => jsonResponse({ total: 250, data: page(at(url)) });
     expect(await run(make(source))).toMatchObject({ report: { calls: 3, added: 250 } });
@@ -68,12 +68,12 @@ describe('a server that caps pages at 100 records', () => {
     ['a 404', rawResponse('no such page', 404)],
     ['the last page again', jsonResponse({ data: page(3) })],
     ['the first page again', jsonResponse({ data: page(1) })],
-  ])('is read up to %s', async (_, pastEnd) => {
+  ])('a list with capped pages is read until the server returns %s', async (_, pastEnd) => {
     api = ({ url }) => (at(url) > 3 ? pastEnd : jsonResponse({ data: page(at(url)) }));
     expect(await run(make(pages))).toMatchObject({ report: { records: 250, added: 250 } });
   });
 
-  it('fails on an error after a short page, and on a full page that never changes', async () => {
+  it('a list with capped pages fails on an error after a short page, and on a full page that repeats', async () => {
     api = ({ url }) => (at(url) > 1 ? jsonResponse({}, 400) : jsonResponse({ data: page(1) }));
     expect(await run(make(pages))).toMatchObject(failure('declare emptyOn'));
     api = () => jsonResponse({ data: ids(200) });
@@ -90,7 +90,7 @@ it.each([80, 1])('a full list loses no row when the server lowers its page size 
   expect(await run(pipeline, 3)).toMatchObject({ report: { records: 150, removed: 0 } });
 });
 
-it('an empty page by offset is the end, unless the page before has changed', async () => {
+it('an empty page ends offset pagination, unless the previous page has changed', async () => {
   const source = { path: '/?at={offset}', pagination: { kind: 'offset', size: 200 } } as const;
   api = ({ url }) => jsonResponse({ data: at(url) === 0 ? ids(3) : [] });
   expect(await run(make(source))).toMatchObject({ report: { added: 3 } });
@@ -117,7 +117,7 @@ describe('a cursor', () => {
   const by = (pagination: object) =>
     make({ path: '/?at={cursor}', pagination: { kind: 'cursor', at: 'next', ...pagination } });
 
-  it("can be the last record's id, with all its digits", async () => {
+  it("a cursor can be the last record's id, and keeps all its digits", async () => {
     api = afterId;
     expect(await run(by({ at: 'data.-1.id' }))).toMatchObject({ report: { added: 250 } });
     const pages: Record<string, string> = {
@@ -134,12 +134,12 @@ describe('a cursor', () => {
     [{ total: 'count' }, 'its total is 250'],
     [{ hasMore: 'more' }, 'says that it has more'],
     [{ at: 'data.-1.id', hasMore: 'mroe' }, 'expected true or false at "mroe"'],
-  ])('that matches nothing fails with %j', async (declared, message) => {
+  ])('cursor pagination declared with %j fails if its path matches nothing', async (declared, message) => {
     api = afterId;
     expect(await run(by(declared))).toMatchObject(failure(message));
   });
 
-  it('that the API has renamed removes no rows', async () => {
+  it('no rows are removed if the API renames its cursor field', async () => {
     const named =
       (name: string): TestApi =>
       ({ url }) =>
@@ -152,7 +152,7 @@ describe('a cursor', () => {
   });
 
   it.each(['', 'data.id', 'data', 'data[-1].id', '$.next', 'meta..next'])(
-    'at %j is refused with the definition',
+    'a definition with the cursor path %j is rejected',
     (path) => {
       expect(() => by({ at: path })).toThrow('can never match');
     },
@@ -169,7 +169,7 @@ describe('child requests', () => {
     key: ['pedido', 'id'],
   } as const;
 
-  it('are made once for each parent, and the rows of a parent that is gone are removed', async () => {
+  it('a child request is made once per parent, and the rows of a deleted parent are removed', async () => {
     let orders = ids(5);
     api = ({ url }) =>
       jsonResponse(url.endsWith('/items') ? { data: ids(2) } : orders.slice(at(url), at(url) + 2));
@@ -179,13 +179,16 @@ describe('child requests', () => {
     expect(await run(pipeline, 3)).toMatchObject({ report: { removed: 2 } });
   });
 
-  it.each([{}, { id: '..' }])('fail for the parent %j', async (order) => {
-    api = () => jsonResponse([order]);
-    expect(await run(make(source, { silver }))).toMatchObject(failure('no id at "id"'));
-  });
+  it.each([{}, { id: '..' }])(
+    'a child request fails for the parent record %j, which has no usable id',
+    async (order) => {
+      api = () => jsonResponse([order]);
+      expect(await run(make(source, { silver }))).toMatchObject(failure('no id at "id"'));
+    },
+  );
 });
 
-it('a cursor on changes needs its placeholder, time windows, and a field that exists', async () => {
+it('an incremental source requires {since}, time windows and an existing field', async () => {
   const source = { path: '/?since={since}', incremental: { field: 'updatedAt' } };
   const daily = { windows: [{ every: 'day', from: '2024-01-01' }] } as const;
   expect(() => make({ ...source, path: '/' }, daily)).toThrow('require each other');
@@ -194,7 +197,7 @@ it('a cursor on changes needs its placeholder, time windows, and a field that ex
   expect(await run(make(source, daily))).toMatchObject(failure('at "updatedAt"'));
 });
 
-describe('pages of 10 rows', () => {
+describe('a list served in pages of 10 rows', () => {
   type Row = { id: number };
   /** Serves `list()` by page number, with a total and a Link header. */
   const served =
@@ -222,17 +225,20 @@ describe('pages of 10 rows', () => {
     ['no fixed order', numbered({ ordered: false }), moved],
     ['links', linked(), deleted],
     ['links and a total', linked({ total: 'total' }), deleted],
-  ])('with %s lose no row when the list changes after the first page', async (_, source, changed) => {
-    let calls = 0;
-    api = served(() => (calls++ === 0 ? ids(25) : changed));
-    const pipeline = make(source);
-    await run(pipeline);
-    expect(await fixture.rows(`silver.${pipeline.name}`, 'id::INTEGER AS id')).toEqual(
-      changed.toSorted((a, b) => a.id - b.id),
-    );
-  });
+  ])(
+    'pagination with %s loses no row if the list changes after the first page',
+    async (_, source, changed) => {
+      let calls = 0;
+      api = served(() => (calls++ === 0 ? ids(25) : changed));
+      const pipeline = make(source);
+      await run(pipeline);
+      expect(await fixture.rows(`silver.${pipeline.name}`, 'id::INTEGER AS id')).toEqual(
+        changed.toSorted((a, b) => a.id - b.id),
+      );
+    },
+  );
 
-  it('fail if their order keeps changing, but may repeat a key for good', async () => {
+  it('pagination fails if the row order keeps changing, but accepts a key that is consistently repeated', async () => {
     let calls = 0;
     api = served(() => {
       const shift = (calls++) ** 2 % 25;
@@ -243,7 +249,7 @@ describe('pages of 10 rows', () => {
     expect(await run(make(numbered({ total: 'total' })))).toMatchObject({ report: { added: 24 } });
   });
 
-  it('may have their total on the first page only', async () => {
+  it('pagination accepts a total that appears only on the first page', async () => {
     api = served(
       () => ids(25),
       (page) => page === 1,
@@ -251,7 +257,7 @@ describe('pages of 10 rows', () => {
     expect(await run(make(numbered({ total: 'total' })))).toMatchObject({ report: { added: 25 } });
   });
 
-  it('lose their last page although the others stay the same', async () => {
+  it('the rows of a vanished last page are removed even if the other pages are unchanged', async () => {
     let count = 13;
     api = served(
       () => ids(count),
@@ -265,13 +271,13 @@ describe('pages of 10 rows', () => {
     expect(await run(pipeline, 5)).toMatchObject({ report: { removed: 3 } });
   });
 
-  it('by link may have a field that differs in every response', async () => {
+  it('link pagination accepts a field that differs in every response', async () => {
     let calls = 0;
     api = served(() => ids(25).map((row) => ({ ...row, signature: calls++ })));
     expect(await run(make(linked()))).toMatchObject({ report: { added: 25 } });
   });
 
-  it('fail without pagination, unless one response is declared to be all', async () => {
+  it('a response with a next link fails without declared pagination, unless its kind is none', async () => {
     api = served(() => ids(25));
     expect(await run(make({ path: '/v1/rows' }))).toMatchObject(failure('the Link header names a next page'));
     expect(await run(make({ path: '/v1/rows', pagination: { kind: 'none' } }))).toMatchObject({
@@ -280,7 +286,7 @@ describe('pages of 10 rows', () => {
   });
 });
 
-it('a cursor on changes needs all pages, and is sent in whole seconds', async () => {
+it('an incremental source fails if pages are left unread, and sends {since} in whole seconds', async () => {
   const pipeline = make(
     { path: '/?since={since}', incremental: { field: 'at' } },
     { windows: [{ every: 'day', from: '2024-01-01' }] },
@@ -298,7 +304,7 @@ it('a cursor on changes needs all pages, and is sent in whole seconds', async ()
   expect(asked.at(-1)).toBe('2024-01-01T09:59:00Z');
 });
 
-it("refuses a column's name in silver.ignore, and names the field", async () => {
+it('a column name in silver.ignore is rejected with an error that names its field', async () => {
   api = () => jsonResponse({ data: [{ id: 1, 'CPF Cliente': 'x' }] });
   const silver = { rules: 'common', columns: { id: { type: 'long' } }, key: ['id'] } as const;
   const pipeline = make({}, { silver: { ...silver, ignore: ['cpf_cliente'] } });
@@ -315,7 +321,7 @@ describe('a list whose further pages cannot be requested', () => {
   });
   const stuck = { pagination: { kind: 'page', size: 10 } } as const;
 
-  it('loads without {page}, and removes rows only once one response is declared to be all', async () => {
+  it('a paginated list without {page} loads, but removes no rows until its pagination is declared as none', async () => {
     const pipeline = make(stuck);
     const rows = async () => (await fixture.rows(`silver.${pipeline.name}`)).length;
     api = () => jsonResponse({ data: ids(8) });
@@ -331,7 +337,7 @@ describe('a list whose further pages cannot be requested', () => {
     expect(await rows()).toBe(5);
   });
 
-  it('removes no rows if it is declared as one response, but links to another', async () => {
+  it('a list declared as a single response removes no rows if it links to a next page', async () => {
     const pipeline = make({ pagination: { kind: 'none' } });
     api = () => jsonResponse({ data: ids(8) });
     await run(pipeline);
@@ -355,12 +361,15 @@ describe('a list whose further pages cannot be requested', () => {
       jsonResponse({ data: ids(5) }),
       'no number at "n"',
     ],
-  ])('fails with %j if more may exist (%#)', async (source, response, message) => {
-    api = () => response;
-    expect(await run(make(source))).toMatchObject(failure(message));
-  });
+  ])(
+    'a source declared with %j fails if there may be pages that it cannot request (%#)',
+    async (source, response, message) => {
+      api = () => response;
+      expect(await run(make(source))).toMatchObject(failure(message));
+    },
+  );
 
-  it('is refused with the definition if a placeholder would have no value', () => {
+  it('a definition is rejected if its pagination gives a placeholder no value', () => {
     expect(() => make({ path: '/?at={page}', pagination: { kind: 'offset', size: 5 } })).toThrow(
       "{page} requires kind: 'page'",
     );

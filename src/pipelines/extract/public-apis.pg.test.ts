@@ -25,7 +25,7 @@ const many = <T>(count: number, make: (n: number) => T): T[] =>
   Array.from({ length: count }, (_, n) => make(n + 1));
 
 it.each(['stripe-charges', 'github-issues', 'github-comments', 'asaas-payments'])(
-  '%s takes at most 30 lines',
+  'the %s pipeline is defined in at most 30 lines',
   async (name) => {
     const text = await readFile(
       new URL(`../../../test/services/public-apis/${name}.ts`, import.meta.url),
@@ -35,7 +35,7 @@ it.each(['stripe-charges', 'github-issues', 'github-comments', 'asaas-payments']
   },
 );
 
-it("loads Stripe's charges by has_more and the last id", async () => {
+it("a pipeline loads Stripe's charges using has_more and the last id", async () => {
   const charge = (n: number) => ({
     id: `ch_${n}`,
     amount: n,
@@ -55,7 +55,7 @@ it("loads Stripe's charges by has_more and the last id", async () => {
   ]);
 });
 
-it("loads Asaas's payments by offset and total", async () => {
+it("a pipeline loads Asaas's payments using offset and total", async () => {
   const payment = (n: number) => ({
     id: `pay_${n}`,
     dateCreated: '2024-01-01',
@@ -77,7 +77,7 @@ const issue = (n: number, updated_at: string, count = 0): Issue => ({
   comments: count,
 });
 
-it("loads GitHub's issues by the Link header, and then only those that changed", async () => {
+it("a pipeline loads GitHub's issues using the Link header, and later loads only the changed ones", async () => {
   const all = many(250, (n) => issue(n, n === 250 ? '2024-01-01T20:00:00Z' : '2024-01-01T10:00:00Z'));
   api.handler = github('k', all);
   expect(await run(issues, 2)).toMatchObject({ state: 'done', report: { calls: 3, added: 250 } });
@@ -89,7 +89,7 @@ it("loads GitHub's issues by the Link header, and then only those that changed",
   expect(await run(issues, 4)).toMatchObject({ report: { records: 2, restated: 1 } });
 });
 
-it("loads GitHub's comments with a request for each issue, and resumes at the one that failed", async () => {
+it("a pipeline loads GitHub's comments with one request per issue, and resumes at the failed request", async () => {
   const all = many(102, (n) =>
     issue(n, n === 1 ? '2024-01-01T20:00:00Z' : '2024-01-01T10:00:00Z', n === 2 ? 120 : 1),
   );

@@ -51,7 +51,7 @@ const pageOf = (list: number[], page: unknown, size = 2) => ({
 });
 const counted = { kind: 'page', size: 2, total: 'total' } as const;
 
-it.each(['list', 'parent'])('notices a row of a %s that moved before the run failed', async (name) => {
+it.each(['list', 'parent'])('a resumed run detects a %s row that moved before the failure', async (name) => {
   const parent = { path: '/?page={page}', records: 'data', pagination: counted, slice: { of: 'id' } };
   const pipeline = make(
     name,
@@ -74,16 +74,19 @@ it.each(['list', 'parent'])('notices a row of a %s that moved before the run fai
 it.each([
   ['shifted', [2, 3, 4, 5], false],
   ['unchanged', [1, 2, 3, 4], true],
-])('resumes a list with the same total only if it is unchanged (%s)', async (name, list, resumed) => {
-  const pipeline = make(name, { pagination: counted });
-  answer = ({ page }) => (page === '1' ? pageOf([1, 2, 3, 4], page) : undefined);
-  await run(pipeline);
-  answer = ({ page }) => pageOf(list, page);
-  expect(await run(pipeline)).toMatchObject({ report: { resumed } });
-  expect(await ids(pipeline)).toEqual(list);
-});
+])(
+  'a run resumes a list with the same total only if the list is unchanged (%s)',
+  async (name, list, resumed) => {
+    const pipeline = make(name, { pagination: counted });
+    answer = ({ page }) => (page === '1' ? pageOf([1, 2, 3, 4], page) : undefined);
+    await run(pipeline);
+    answer = ({ page }) => pageOf(list, page);
+    expect(await run(pipeline)).toMatchObject({ report: { resumed } });
+    expect(await ids(pipeline)).toEqual(list);
+  },
+);
 
-it('starts again if the request has changed since the failure', async () => {
+it('a failed run restarts from the beginning if its request has changed', async () => {
   const pagination = { kind: 'cursor', at: 'next', param: 'after' } as const;
   answer = ({ after }) => (after ? undefined : { data: [{ id: 2 }], next: 2 });
   await run(make('edited', { path: '/?status=open', pagination }));
@@ -93,7 +96,7 @@ it('starts again if the request has changed since the failure', async () => {
   expect(await ids(edited)).toEqual([1, 2, 3]);
 });
 
-it('never sends a cursor with another {since} than the one that gave it', async () => {
+it('a resumed run sends a cursor only with the {since} value that produced it', async () => {
   const pipeline = make('since', {
     path: '/?since={since}',
     pagination: { kind: 'cursor', at: 'next', param: 'token' },
@@ -112,7 +115,7 @@ it('never sends a cursor with another {since} than the one that gave it', async 
 });
 
 it.each(['page', 'offset'] as const)(
-  'loads a short %s whose records differ in every response',
+  '%s pagination loads a short page whose records differ in every response',
   async (kind) => {
     answer = ({ page = 1, offset = 0 }) => ({
       data: [1, 2, 3]
@@ -125,7 +128,7 @@ it.each(['page', 'offset'] as const)(
   },
 );
 
-it('does not take a number of pages for a number of records', async () => {
+it('a total that counts pages is not mistaken for a number of records', async () => {
   answer = ({ page }) => ({ ...pageOf([1, 2, 3], page), total_pages: 2 });
   const pipeline = make('pages', { pagination: { ...counted, total: 'total_pages' } });
   await run(pipeline);
@@ -135,15 +138,18 @@ it('does not take a number of pages for a number of records', async () => {
 it.each([
   ['int', 'long', 'INTEGER'],
   ['string', 'int', 'VARCHAR'],
-] as const)('runs again after rolling back a change from %s to %s', async (before, after, type) => {
-  const name = `was_${before}`;
-  const original = make(name, { path: '/' }, { v: { type: before } });
-  answer = () => ({ data: [{ id: 1, v: 1 }] });
-  await run(original);
-  const changed = await run(make(name, { path: '/' }, { v: { type: after } }));
-  const { signal } = new AbortController();
-  await rollbackPipeline(fixture.deps, original, { run: changed?.runId ?? '', before: true, signal });
-  answer = () => ({ data: [{ id: 1, v: 2 }] });
-  expect(await run(original, 3)).toMatchObject({ state: 'done' });
-  expect(await fixture.rows(`silver.${name}_historico`, 'typeof(v) AS type')).toEqual([{ type }]);
-});
+] as const)(
+  'a pipeline runs again after a column type change from %s to %s is rolled back',
+  async (before, after, type) => {
+    const name = `was_${before}`;
+    const original = make(name, { path: '/' }, { v: { type: before } });
+    answer = () => ({ data: [{ id: 1, v: 1 }] });
+    await run(original);
+    const changed = await run(make(name, { path: '/' }, { v: { type: after } }));
+    const { signal } = new AbortController();
+    await rollbackPipeline(fixture.deps, original, { run: changed?.runId ?? '', before: true, signal });
+    answer = () => ({ data: [{ id: 1, v: 2 }] });
+    expect(await run(original, 3)).toMatchObject({ state: 'done' });
+    expect(await fixture.rows(`silver.${name}_historico`, 'typeof(v) AS type')).toEqual([{ type }]);
+  },
+);

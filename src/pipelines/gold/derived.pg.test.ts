@@ -51,7 +51,7 @@ const typesOf = async (table: string): Promise<string[]> =>
     ({ name, type }) => `${name} ${type}`,
   );
 
-it("sums integers exactly, and gives a model's table the columns of its SQL", async () => {
+it("a gold model sums integers exactly, and its table's columns follow its SQL", async () => {
   const model = (columns: string) =>
     make('cents', [{ name: 'cents', key: ['k'], sql: `SELECT ${columns} FROM silver.cents` }]);
   await take(model('1 AS k, sum(c) AS total, 0 AS old'), 1, [
@@ -69,7 +69,7 @@ it("sums integers exactly, and gives a model's table the columns of its SQL", as
   expect(await fixture.rows('gold.cents')).toEqual([{ total: '9007199254740993', k: 'all' }]);
 });
 
-it('keeps a sum that an earlier release stored as a double, until it would lose digits', async () => {
+it('a sum that an earlier release stored as a double stays a double until it would lose digits', async () => {
   const pipeline = make('old', [
     { name: 'old', key: ['k'], sql: 'SELECT 1 AS k, sum(c) AS total FROM silver.old' },
   ]);
@@ -85,7 +85,7 @@ it('keeps a sum that an earlier release stored as a double, until it would lose 
   expect(await fixture.rows('gold.old', 'total')).toEqual([{ total: '9007199254740993' }]);
 });
 
-it('gives a new field a type, changes the type of a key, and can roll that back', async () => {
+it("a rebuild can type a new field and change a key's type, and can be rolled back", async () => {
   const { windows } = await take(make('fees'), 1, [{ id: 1, c: 1, fee: '2.50' }]);
   await take(make('fees'), 2, [{ id: 1, c: 1, fee: '3.50' }]);
   const idsOf = async () =>
@@ -109,7 +109,7 @@ it('gives a new field a type, changes the type of a key, and can roll that back'
   expect(await fixture.rows('silver.fees', 'id + 1 AS id, fee')).toEqual([{ id: '2', fee: '2.50' }]);
 });
 
-it('turns a removed column into text, and leaves an ignored field out of silver and its quarantine', async () => {
+it('an undeclared column reverts to text, and an ignored field is left out of silver and its quarantine', async () => {
   const valor = { type: 'decimal(18,2)' } as const;
   const person = { id: 1, cpf: '90000030163', valor: '2.50' };
   await take(make('people', [], { columns: { id: long, cpf: { type: 'string' }, valor } }), 1, [person]);
@@ -124,7 +124,7 @@ it('turns a removed column into text, and leaves an ignored field out of silver 
   ]);
 });
 
-it('stops only the models that read a broken one', async () => {
+it('a broken gold model blocks only the models that read it', async () => {
   const model = (name: string, sql: string): Gold => ({ name, key: ['id'], sql });
   const other = make('other', [
     model('broken', 'SELECT 1 AS id FROM silver.mine'),
@@ -148,7 +148,7 @@ it('stops only the models that read a broken one', async () => {
   expect(await fixture.rows('gold.own_b')).toHaveLength(2);
 });
 
-it('runs a new test at once', async () => {
+it('a test added to a gold model runs immediately, without new data', async () => {
   const model = { name: 'tested', key: ['id'], sql: 'SELECT id FROM silver.tested' };
   await take(make('tested', [model]), 1, [{ id: 1 }, { id: 2 }]);
   const tests = [{ name: 'small', sql: 'SELECT * FROM result WHERE id > 1' }];
@@ -158,7 +158,7 @@ it('runs a new test at once', async () => {
 });
 
 it.each(['kept', 'expired'])(
-  'rolls back the first run in a week, whose earlier snapshot is %s',
+  'the first run after a week can be rolled back when the previous snapshot is %s',
   async (state) => {
     const pipeline = make(`weekly_${state}`);
     const table = `silver.${pipeline.name}`;
@@ -183,7 +183,7 @@ it.each(['kept', 'expired'])(
 );
 
 it.each(['silver.cents', 'silver.cents_historico', 'bronze.cents', 'gold.cents'])(
-  'refuses `table rollback` of %s',
+  '`table rollback` is refused for the pipeline table %s',
   async (table) => {
     const env = { LASTRO_HOME: fixture.folder };
     await expect(

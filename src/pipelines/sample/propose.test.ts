@@ -19,7 +19,7 @@ const proposed = async (sample: unknown): Promise<Pipeline> => {
   return new Function('definePipeline', body)(definePipeline) as Pipeline;
 };
 
-it('proposes types that change no value, and keeps codes as text', async () => {
+it('the proposed column types preserve every sample value and keep codes as text', async () => {
   const { silver } = await proposed(`\uFEFF[
     {"id": 9007199254740993, "cpf": "01234567890", "value": 10, "rate": 0.1234, "fee": "2.50", "paid": true, "dueDate": "2024-01-31",
      "created": 1704067200, "updated_at": "2024-01-01T10:00:00-03:00", "user": {"login": "a"}, "tags": [1], "motivo": null, "it's": 1},
@@ -58,11 +58,14 @@ it.each([
     { kind: 'cursor', at: 'next_page', param: 'page' },
   ],
   [{ number: 0, totalElements: 9, content: rows }, 'content', { kind: 'page', first: 0 }],
-])('finds the records and the pagination of %j', async (sample, records, pagination) => {
-  expect((await proposed(sample)).source).toMatchObject({ records, pagination });
-});
+])(
+  'the proposal finds the records and the pagination in the sample %j',
+  async (sample, records, pagination) => {
+    expect((await proposed(sample)).source).toMatchObject({ records, pagination });
+  },
+);
 
-it('proposes a pair as the key if no column is unique, and none if no pair is', async () => {
+it('the proposed key is a pair of columns if no single column is unique, and empty if no pair is', async () => {
   const rates = ['USD', 'EUR'].flatMap((currency) =>
     ['2024-01-01', '2024-01-02'].map((day) => ({ currency, day })),
   );
@@ -75,6 +78,6 @@ it.each([
   ['', 'it is not JSON'],
   ['[1, 2]', 'has no records'],
   ['{"data": []}', 'has no records'],
-])('refuses the sample %j', async (text, message) => {
+])('the invalid sample %j is rejected', async (text, message) => {
   await expect(proposed(text)).rejects.toThrow(message);
 });

@@ -75,7 +75,7 @@ it.each([
   ['.', 'mdy'],
   [',', 'dmy'],
 ] as const)(
-  'load, a pipeline and csvFile take and reject the same records (%s, %s)',
+  'load, a pipeline and csvFile accept and reject the same records (%s, %s)',
   async (decimal, dateOrder) => {
     const records = fc
       .sample(fc.tuple(...cellsOf(decimal)), { seed: 47, numRuns: 600 })
@@ -166,7 +166,7 @@ it('a definition without the common rules keeps its names, row hashes and reject
   ]);
 });
 
-it('a typed file becomes a data file without the rows that were outranked, deleted or quarantined', async () => {
+it('a typed file becomes a data file without its superseded, deleted or quarantined rows', async () => {
   const silver = {
     columns: { id: { type: 'int' }, v: { type: 'int' } },
     key: ['id'],
@@ -194,7 +194,7 @@ it('a typed file becomes a data file without the rows that were outranked, delet
   expect(files).toMatchObject([{ file: { records: 7 }, deletes: [] }]);
 });
 
-it('stores a text that is longer than the buffers of the staged file', async () => {
+it("a pipeline stores a text that is longer than the staging file's buffers", async () => {
   const records = ['ç'.repeat(1_500_000), `${'x'.repeat(1_200_000)}\n`].map((text, id) =>
     JSON.stringify({ id, text }),
   );

@@ -48,7 +48,7 @@ const copy = ({ texts, kinds, others }: Fields): Fields => ({
   others: [...others],
 });
 
-it('finds the same fields as the parser, or gives up on that record', () => {
+it('the scanner finds the same fields as the parser, or leaves the record to the parser', () => {
   const paths = ['a', 'b.c', 'd', 'd.a'];
   const [scanner, careful] = [new RecordScanner(paths), openFieldReader(paths)];
   const records = { plain: 0, parsed: 0 };
@@ -69,7 +69,7 @@ it('finds the same fields as the parser, or gives up on that record', () => {
   expect(Math.min(records.plain, records.parsed)).toBeGreaterThan(500);
 });
 
-it('finds the same list as the parser, or gives up', () => {
+it('findList locates the same list as the parser, or returns undefined', () => {
   let found = 0;
   fc.assert(
     fc.property(object, list, fc.nat(2), (other, records, place) => {
@@ -85,7 +85,7 @@ it('finds the same list as the parser, or gives up', () => {
   expect(found).toBeGreaterThan(40);
 });
 
-it('counts records, and rejects damaged text, as JSON.parse does', () => {
+it('countRecords agrees with JSON.parse on record counts and on malformed text', () => {
   const outcome = (work: () => number): number | 'invalid' => {
     try {
       return work();

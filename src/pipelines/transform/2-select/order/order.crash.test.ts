@@ -3,7 +3,7 @@ import { silverEqualsTruth } from '../../../../../test/crash/source-truth.ts';
 import { pipelineFixture } from '../../../../../test/services/pipelines.ts';
 import { testDatabase } from '../../../../../test/services/postgres.ts';
 
-it("equals the source's truth for any page size, cap, order, hole and repetition", async () => {
+it('silver matches the source for any page size, page cap, record order, skipped day and repeated day', async () => {
   await using opened = new AsyncDisposableStack();
   const database = await testDatabase();
   opened.defer(database.drop);

@@ -76,7 +76,7 @@ const rows = async (table: string): Promise<unknown[]> =>
 it.each([
   ['ranked', { newest: ['v'] }],
   ['unranked', {}],
-])('loading a past day again changes nothing, and rebuilds nothing (%s)', async (name, silver) => {
+])('reloading a past day neither changes nor rebuilds silver (%s)', async (name, silver) => {
   feed = { 1: [[row(1, 'open', 1), row(2, 'open', 1)]], 2: [[row(1, 'paid', 2), row(2, 'deleted', 2)]] };
   expect(await load(make(name, silver), 1, 2, 1)).toMatchObject({ records: 2, added: 0, restated: 0 });
   expect(await rows(name)).toEqual(['1 paid']);
@@ -85,7 +85,7 @@ it.each([
   expect(await rows(name)).toEqual(['1 refunded']);
 });
 
-it('keeps the newest version when it is on an earlier page, and the older one was never valid', async () => {
+it('silver keeps the newest version when it is on an earlier page, and the older version has an empty validity period', async () => {
   feed = { 1: [[row(2, 'open', 3), row(1, 'paid', 2)], [row(1, 'open', 1)]] };
   await load(make('paged', { newest: ['v'] }), 1);
   expect(await rows('paged')).toEqual(['1 paid', '2 open']);
@@ -94,7 +94,7 @@ it('keeps the newest version when it is on an earlier page, and the older one wa
   ]);
 });
 
-it('knows a deletion that an earlier release has merged, and takes one that has no version', async () => {
+it('a merge respects a deletion merged by an earlier release, and applies a deletion that has no version', async () => {
   feed = { 1: [[row(1, 'deleted', 2), row(2, 'open', 5)]], 2: [[row(1, 'open', 1), row(2, 'deleted')]] };
   const pipeline = make('older', { newest: ['v'], contract: { columns: 'freeze' } });
   await load(pipeline, 1);
@@ -104,7 +104,7 @@ it('knows a deletion that an earlier release has merged, and takes one that has 
 });
 
 it.each([[[1, 2, 3, 1]], [[3, 1, 2]]])(
-  'places a truncation by its version when days arrive as %j',
+  'a truncation is ordered by its version when days arrive as %j',
   async (days) => {
     feed = { 1: [[row(1, 'open', 1)]], 2: [[{ status: 'all', v: 2 }]], 3: [[row(2, 'open', 3)]] };
     const name = `emptied_${days[0]}`;
@@ -117,7 +117,7 @@ it.each([[[1, 2, 3, 1]], [[3, 1, 2]]])(
 );
 
 it(
-  "equals the source's truth for any page size, cap, order, hole and repetition",
+  'silver matches the source for any page size, page cap, record order, skipped day and repeated day',
   () => silverEqualsTruth(fixture, 2, 49),
   120_000,
 );
