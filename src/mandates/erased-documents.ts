@@ -19,8 +19,9 @@ export const documentsOfEntries = (versions: readonly CompanyVersion[], cpf: str
 };
 
 /**
- * Whether anything but the person's entries needs a document: another part of a version, a change or a review.
- * @param withoutPerson a version's content as the erasure leaves it
+ * Whether a document is also cited outside the person's entries: elsewhere in a version, in a pending change
+ * or in a review.
+ * @param withoutPerson returns a version's content as it will be after the erasure
  */
 export const isCitedByOthers = async (
   db: Db,
@@ -37,7 +38,7 @@ export const isCitedByOthers = async (
   return rows.some(({ content }) => withoutPerson(content).includes(sha256));
 };
 
-/** Unlists documents, and queues their objects for the retention job. */
+/** Deletes the documents' rows, and queues their stored objects for deletion by the retention job. */
 export const removeDocuments = async (db: Db, documents: readonly CitedDocument[]): Promise<void> => {
   await db.query(
     `WITH removidos AS (

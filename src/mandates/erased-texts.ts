@@ -15,8 +15,8 @@ export const wordsOf = (text: string): string =>
 export type NamesPerson = (text: string) => boolean;
 
 /**
- * Finds a person in one company's texts, by the CPF or by a full name that its versions give them. A name that is, or is
- * part of, another representative's does not count.
+ * Returns a predicate that finds a person in a company's free text, by CPF or by a full name from its
+ * versions. A match inside another representative's name does not count.
  */
 export const personIn = (versions: readonly Company[], cpf: string): NamesPerson => {
   const entries = versions.flatMap(({ people = [] }) => people);
@@ -32,7 +32,10 @@ export const personIn = (versions: readonly Company[], cpf: string): NamesPerson
   };
 };
 
-/** A record or a change as JSON, without the titles, clauses and other free text that name the person. */
+/**
+ * Returns the JSON of a record or change with the titles, clauses and other free text that name the person
+ * erased.
+ */
 export const withoutTexts = (json: string, namesPerson: NamesPerson): string => {
   const erase = (text: unknown): unknown =>
     typeof text === 'string' && namesPerson(text) ? erasedText : text;

@@ -30,7 +30,10 @@ const person = (n: number, name: string, role: string, more = {}) => ({
 });
 const monthly = { limits: [{ per: 'month', upTo: '150000.00' }] };
 
-/** A director signs with an attorney or with his sub-delegate. `grant` changes the power of attorney. */
+/**
+ * Builds a company whose director signs jointly with an attorney or the attorney's sub-delegate. `grant`
+ * overrides fields of the power of attorney.
+ */
 const company = (n: number, grant = {}) => ({
   cnpj: cnpjNumber(n),
   name: 'Aurora',

@@ -35,7 +35,7 @@ const attorney = (name: string, more: Partial<Representative> = {}) => person(na
 const issuesOf = (record: Company): string[] =>
   checkEntry('companies', record).issues.map(({ path }) => path.join('.'));
 
-/** Who may sign at an instant, as "A B+C". */
+/** Returns the sets of people who may sign at an instant, formatted like "A B+C". */
 const signersAt = (content: Company, at: string, ...holdings: Company[]): string => {
   expect(issuesOf(content)).toEqual([]);
   const stored = new Map(holdings.map((one) => [one.cnpj, { content: one, version: 1 }]));

@@ -187,7 +187,7 @@ describe("an area's settings", () => {
   });
 
   it('sends a guarantor to review, and names the setting, if its power is not in the reference data', async () => {
-    // Keys are not checked where a partner system defines them.
+    // Store the area directly, because power keys are not validated when a partner system defines them.
     const entry = { kind: 'areas' as const, content: { ...area, guarantorPower: 'avalizar' } };
     const change = {
       id: 'chg_1',

@@ -25,7 +25,7 @@ export const openModelDesk = async () => {
   };
   let running: Promise<void> = Promise.resolve();
   let queued: Promise<void> | undefined;
-  /** Stories that ask while a wait is running share the next one. */
+  /** Waits for the desk to become idle. Calls made during a running wait share the next one. */
   const settle = (): Promise<void> => {
     queued ??= running.then(() => {
       queued = undefined;
@@ -41,7 +41,7 @@ export const openModelDesk = async () => {
 export type ModelDesk = Awaited<ReturnType<typeof openModelDesk>>;
 type View = Awaited<ReturnType<ModelDesk['order']>>;
 
-/** Pairs of what the model and the desk say. */
+/** Returns the values to compare for an order, as [field, model's value, desk's value]. */
 const claimsOf = (order: Order, view: View, names: Names): [string, unknown, unknown][] => {
   const state = view.signingState ?? view.waiting?.reason ?? view.status;
   const claims: [string, unknown, unknown][] = [
@@ -54,7 +54,7 @@ const claimsOf = (order: Order, view: View, names: Names): [string, unknown, unk
     .filter(({ counts }) => counts)
     .map(({ document }) => names.letterOf(document));
   claims.push(['counted without power', [], order.powerless.filter((who) => counted.includes(who))]);
-  // A signature of somebody uncertain holds an order that has a quorum.
+  // A signature by an uncertain signer puts an order on hold even if it has a quorum.
   if (verdictOf(order) !== 'quorum' || order.powerless.length === 0)
     claims.push(['signable', verdictOf(order) === 'quorum', view.presentation.signable]);
   for (const [n, { verdict, combinations, usable, empowered }] of order.parties.entries()) {
@@ -112,7 +112,7 @@ const playerOf = (desk: ModelDesk, names: Names) => {
       const signatures = step.who.map((who) => ({ document: names.documentOf(who), signedAt }));
       await post(`/${keys.get(step.order)}/signatures`, { signatures });
     }
-    // Instants have milliseconds, and the story's order must be theirs.
+    // Timestamps have millisecond resolution, so pause to keep them in the order of the steps.
     await sleep(2);
     if (!instants.has(step.id)) instants.set(step.id, new Date().toISOString());
     await sleep(2);
@@ -143,11 +143,14 @@ const playOn = async (desk: ModelDesk, names: Names, story: Story): Promise<Diff
   return undefined;
 };
 
-/** The first difference in a story. Each play has its own people and companies. */
+/**
+ * Plays a story with fresh people and companies, and returns the first difference between the model and the
+ * desk.
+ */
 export const play = async (desk: ModelDesk, story: Story): Promise<Difference | undefined> => {
   const names = desk.freshNames();
   const result = playOn(desk, names, story);
   await result.catch(() => {});
-  // The model knows only one day.
+  // The model covers a single day, so replay the story if midnight passed.
   return names.day === today() ? result : play(desk, story);
 };

@@ -13,7 +13,7 @@ import {
   Unspecified,
 } from './story.ts';
 
-/** What a step did to orders, in the words of the coverage check. */
+/** Returns the coverage event names for a step's effects on orders. */
 const eventsOf = (before: Bank, after: Bank, step: Step): string[] =>
   after.orders.flatMap((order, n) => {
     const old = before.orders[n];
@@ -91,7 +91,7 @@ const isSignedBeforeTransfer = ({ versions, orders }: Bank): boolean =>
 
 const revocationOf = (change: Change): unknown => ('set' in change ? change.set['revokedAt'] : undefined);
 
-/** What instruments and revocations did in a step, found by taking the step without them. */
+/** Returns the effects of instruments and revocations in a step, found by repeating the step without them. */
 const instrumentEventsOf = (before: Bank, after: Bank, step: Step): string[] => {
   const differsWithout = (fields: [Section[], string[]]): boolean => {
     const other = without(before, fields);

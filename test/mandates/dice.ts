@@ -1,4 +1,4 @@
-/** Seeded random choices, and what stories choose from. */
+/** A seeded source of random choices, and the themes, people and powers that generated stories use. */
 import { hash } from 'node:crypto';
 
 export const diceOf = (seed: number) => {

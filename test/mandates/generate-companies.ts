@@ -203,7 +203,7 @@ export const approvalOf = (dice: Dice, rules: Rule[]): Approval => ({
   ...datesOf(dice, 0.25),
 });
 
-/** Whether a record is one that `apply` accepts and whose meaning the manual fixes. */
+/** Whether `apply` accepts a record and the documentation fully specifies its behaviour. */
 export const isSound = (record: Company): boolean => {
   const { people: grants, rules, approvals, instruments } = record;
   const has = (who: string) => grants.some((one) => one.who === who);
@@ -246,7 +246,8 @@ const companyOf = (dice: Dice, company: string, holdings: string[]): Company => 
     ruleOf(dice, roster, true),
     ...[0.9, 0.45].filter(dice.odds).map(() => ruleOf(dice, roster)),
   ];
-  // A holding signs as the listing company says, and keeps its own prohibitions.
+  // Sometimes the represented company names the holding's signers. The holding's own prohibitions still
+  // apply.
   for (const holding of holdings)
     if (dice.often('holdings', 0.4))
       rules.push({ key: dice.key(), power: '*', for: holding, signers: [{ roles: { procurador: 1 } }] });

@@ -12,7 +12,10 @@ import {
   isCompany,
 } from './story.ts';
 
-/** Midnights and noons, some on the first day of a grant, and an instant earlier today. */
+/**
+ * Sample revocation instants: midnights and noons, some on the first day of a grant, and an instant earlier
+ * today.
+ */
 const otherInstants = [-89.5, -20, -4.5, -0.5, 0, instantOf(-1), 1, 30.5];
 
 const instrumentOf = ({ key, odds, pick, maybe }: Dice, parent?: Instrument): Instrument => ({
@@ -24,7 +27,10 @@ const instrumentOf = ({ key, odds, pick, maybe }: Dice, parent?: Instrument): In
   ...(parent ? { delegatedFrom: parent.key } : {}),
 });
 
-/** The grant that replaces one from the day of its revocation, for the same person or another. Some end with it. */
+/**
+ * Generates the grant that replaces a revoked one from that day, for the same person or another. Some are
+ * revoked at the same instant.
+ */
 const successorOf = (dice: Dice, grant: Grant, revokedAt: number): Grant => {
   const { who, role, weight, delegatedBy } = grant;
   return {
@@ -85,7 +91,7 @@ export const transferOf = (dice: Dice, { company, grant, step, versions }: Targe
   return { ...base, edit: grant.key, set: { revokedAt }, ...(add ? { and: { ...base, add } } : {}) };
 };
 
-/** A change at a step to the revocation or the instruments of a record, mostly those of one grant. */
+/** Generates a change to a record's revocations or instruments, usually those of the given grant. */
 export const instrumentChangeOf = (
   dice: Dice,
   { company, record, grant, step, versions }: Target,

@@ -1,4 +1,7 @@
-/** Seeded random stories. The model runs along, so that most steps concern an order that is still open. */
+/**
+ * Generates seeded random stories. The model runs alongside the generator, so that most steps concern an order
+ * that is still open.
+ */
 import { type Dice, diceOf, people, powers, themes } from './dice.ts';
 import { approvalOf, isSound, limitsOf, ruleOf, worldFor } from './generate-companies.ts';
 import { instrumentChangeOf, transferOf, wasListed } from './generate-instruments.ts';
@@ -179,7 +182,10 @@ const stepOf = (dice: Dice, bank: Bank, steps: Step[]): Step => {
   return isUseful ? { ...change, id } : stepOf(dice, bank, steps);
 };
 
-/** The story of a seed, and how many steps were drawn again because the manual leaves their result open. */
+/**
+ * Generates the story for a seed, and counts the steps that were redrawn because the documentation does not
+ * specify their result.
+ */
 export const storyOf = (seed: number): { story: Story; unspecified: number } => {
   const plainDice = diceOf(seed);
   const favoured = [

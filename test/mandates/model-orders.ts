@@ -37,14 +37,17 @@ export type Order = {
   request: Request;
   state: 'needs_review' | 'failed' | 'awaiting_signatures' | 'signed' | 'withdrawn';
   parties: Decision[];
-  /** When it first had a quorum, and when it became signed. */
+  /** The steps at which the order first had a quorum (`decidedAt`) and became signed (`signedAt`). */
   decidedAt: number;
   signedAt?: number;
   isContradicted: boolean;
   asked: string[];
   signatures: Signature[];
   powerless: string[];
-  /** The manual leaves some charges open, so the model keeps those that are certain and those that are possible. */
+  /**
+   * The order's limit charges, split into certain and possible ones because the documentation leaves some
+   * unspecified.
+   */
   charges: Record<Certainty, Use[]>;
 };
 

@@ -25,7 +25,10 @@ import { type Grant, headOffice, isCompany, type Limit, type Rule } from './stor
 
 export type Verdict = 'quorum' | 'undetermined' | 'no_quorum';
 
-/** `signer` signs under a grant of `who`: their own, or a delegator's. The limits of the rule `under` bind that grant. */
+/**
+ * A charge against a limit. `signer` signs under a grant held by `who`, who is the signer or a delegator.
+ * `under` is the key of the rule whose limits apply.
+ */
 export type Charge = { company: string; who: string; role: string; signer: string; under?: number };
 
 export type Question = {
@@ -161,7 +164,7 @@ const statusOf = (scope: Scope, grant: Term, rule?: Rule): number => {
   return isUncertain || scope.deceased.includes(grant.who) ? uncertain : eligible;
 };
 
-/** What the given rules of a record say about the act. */
+/** Evaluates the given rules of a record for the act. */
 const read = (scope: Scope, stated: Rule[]) => {
   const rules = stated.filter((rule) => applies(rule, scope.act));
   const options = rules.flatMap((rule) => optionsOf(rule, scope.act));
@@ -190,7 +193,7 @@ const read = (scope: Scope, stated: Rule[]) => {
 
 type Reading = ReturnType<typeof read>;
 
-/** How a holding signs for the company in `scope`. */
+/** Evaluates how a holding signs for the company in `scope`. */
 const readHolding = (scope: Scope, holding: string): Reading => {
   const stated = rulesOf(scope.record).filter((rule) => rule.for === holding);
   const here = read(scope, stated);
@@ -214,7 +217,10 @@ const readHolding = (scope: Scope, holding: string): Reading => {
   return isStated ? { ...here, status } : { ...own, status, isUnread: own.isUnread || here.isUnread };
 };
 
-/** Every way to take one way from each list. Unless `mayShare`, nobody fills two seats. */
+/**
+ * Returns every combination of one `Way` from each list. A person may fill two seats only if `mayShare` is
+ * set.
+ */
 const join = (lists: Way[][], mayShare = false): Way[] =>
   lists.reduce(
     (ways, list) =>
@@ -288,7 +294,10 @@ const waysOf = ({ scope, status, options, isUnread }: Reading): Way[] => {
   );
 };
 
-/** docs/orders.md, "When a signature counts", condition 1. */
+/**
+ * Returns the people who have the power to sign, by condition 1 of "When a signature counts" in
+ * docs/orders.md.
+ */
 const empoweredBy = ({ scope, status, options }: Reading): string[] =>
   (status === blocked ? [] : options).flatMap((option) =>
     [

@@ -5,7 +5,7 @@ export type Act = {
   power: string;
   channel: string;
   product: string | undefined;
-  /** Infinity: open. */
+  /** The amount in reais; Infinity for an open amount. */
   amount: number | undefined;
   contract: string | undefined;
   requestedBy: string | undefined;
@@ -32,7 +32,10 @@ export const applies = (rule: Rule, act: Act): boolean => {
   return hasPower && isInBand && covers(rule) && matches(rule, act);
 };
 
-/** true: holds. false: refused. undefined: not on record. */
+/**
+ * Returns true if a fact is approved for the act, false if it is refused, and undefined if nothing is on
+ * record.
+ */
 export const factOf = ({ approvals }: Company, fact: string, act: Act): boolean | undefined => {
   const entries = approvals.filter(
     (entry) =>
@@ -57,7 +60,10 @@ const officers = { ...directors, presidente: 'presidente' };
 
 type Given = { isAbove: boolean; isExcepted: boolean; quantos: number };
 
-/** Each template: the role that stories give to each of its lists, and its signers. */
+/**
+ * For each template: the role that stories pass for each of its parameters, and a function that returns its
+ * signers.
+ */
 export const templates: Record<string, [Record<string, string>, (given: Given) => Alternative[]]> = {
   'titular-assina': [{ titular: 'presidente' }, () => [of({ presidente: 1 })]],
   isoladamente: [{ administradores: 'diretor' }, () => [of({ diretor: 1 })]],
@@ -150,7 +156,7 @@ export const countedRoles = (role: string, { roles }: Alternative): string[] => 
 export const needed = (count: Count, total: number): number =>
   Math.max(1, count === 'all' ? total : count === 'majority' ? Math.floor(total / 2) + 1 : count);
 
-/** What restriction 2 needs to know of a company's people. */
+/** The members and capital of a company's roles, which `bindingFacts` needs to compare two rules. */
 export type Roster<Member = Grant> = {
   pool: (role: string, alternative: Alternative) => Member[];
   capital: (role: string, option: Option) => number;
@@ -182,7 +188,10 @@ const implies = (seat: Seat, other: Seat): boolean => {
 const canPair = ([first, ...rest]: Seat[], seats: Seat[]): boolean =>
   !first || seats.some((seat, n) => implies(seat, first) && canPair(rest, seats.toSpliced(n, 1)));
 
-/** Restriction 2: the facts that bind the whole act. */
+/**
+ * Returns the facts required for the whole act, because another rule would otherwise admit the same signers
+ * without them (restriction 2 in docs/mandates.md).
+ */
 export const bindingFacts = (options: Option[], roster: Roster): string[] =>
   options.flatMap((option) =>
     option.needs.filter(

@@ -2,7 +2,10 @@
 import { plain } from './model-rules.ts';
 import { type Company, type Entry, type Grant, type Instrument, instantOf, type World } from './story.ts';
 
-/** A grant with its effective dates. It is in office in [begins, ends), which `isInOffice` says of one instant. */
+/**
+ * A grant with its effective dates. Its holder is in office during [begins, ends); `isInOffice` is the result
+ * for the evaluated instant.
+ */
 export type Term = Grant &
   Dates & { source: Term | undefined; begins: number; ends: number; isInOffice: boolean };
 
@@ -24,7 +27,7 @@ const narrowest = (all: Partial<Dates>[]): Dates => ({
   revokedAt: Math.min(...all.map(({ revokedAt = Infinity }) => revokedAt)),
 });
 
-/** The dates of an entry within those of its chain. */
+/** Returns an entry's dates, narrowed by its chain of instruments. */
 export const effectiveDates = (record: Company, entry: Entry): Dates =>
   narrowest([entry, ...instrumentsFrom(record, entry.instrument)]);
 

@@ -8,7 +8,7 @@ type Dated = { key: number; from?: number; until?: number };
 export type Instrument = Dated & { delegatedFrom?: number; revokedAt?: number };
 export type Entry = Dated & { instrument?: number };
 export type Scoped = { powers?: string[]; channels?: string[]; products?: string[] };
-/** `rule` is the key of the rule, if a template states the limit. */
+/** A limit on amounts. If it comes from a template, `rule` is the key of that rule. */
 export type Limit = Scoped & { per: string; upTo: number; rule?: number };
 
 export type Grant = Entry & {
@@ -83,16 +83,19 @@ export type Request = {
   requestedBy?: string;
 };
 
-/** `and` is stored in the same version. */
+/** A change to a company's record. `and` is a further change that is stored in the same version. */
 export type Change = { do: 'change'; company: string; and?: Change } & (
   | { active: boolean }
   | { section: Section; add: Instrument | Grant | Rule | Approval }
   | { section: Section; remove: number }
-  /** A null removes the field. */
+  /** Edits an entry. A null value in `set` removes that field. */
   | { section: Section; edit: number; set: Record<string, unknown> }
 );
 
-/** `id` numbers the steps. `order` is the step that placed it. A signature is made just after the step `after`. */
+/**
+ * One step of a story. `order` is the id of the step that placed the order, and a signature is dated just
+ * after the step `after`.
+ */
 export type Step = { id: number } & (
   | Change
   | { do: 'place'; request: Request }

@@ -30,7 +30,7 @@ const smaller = (value: unknown, field = ''): unknown[] => {
 const isOrdered = ({ steps }: Story): boolean =>
   steps.every((step) => step.do !== 'sign' || steps.some(({ id }) => id === step.after));
 
-/** Bounds the time that a failing test takes. */
+/** Maximum number of replays while shrinking a failure, which bounds the duration of a failing test. */
 const maxPlays = 150;
 
 const shrink = async (desk: ModelDesk, { story, difference }: Failure): Promise<Failure> => {
@@ -49,7 +49,10 @@ const shrink = async (desk: ModelDesk, { story, difference }: Failure): Promise<
   }
 };
 
-/** Returns a report for each seed on which model and desk differ. The first `reduced` of them are made small. */
+/**
+ * Returns a report for each seed on which the model and the desk differ. The first `reduced` failures are
+ * shrunk to a minimal story.
+ */
 export const disagreements = async (desk: ModelDesk, seeds: number[], reduced = 1): Promise<string[]> => {
   const waiting = [...seeds];
   const reports: string[] = [];

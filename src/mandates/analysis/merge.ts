@@ -3,7 +3,10 @@ import type { ActKind } from './acts.ts';
 
 const dimensions = ['power', 'channel', 'product'] as const;
 
-/** For each dimension, the keys that a row is about; null for all that no other row of its scope names. */
+/**
+ * The keys that a row covers in each dimension. null covers every key that no other row of the same scope
+ * names.
+ */
 type Scope = { powers: string[] | null; channels: string[] | null; products: string[] | null };
 
 export type Merged<Row> = Omit<Row, (typeof dimensions)[number]> & Scope & { orWithoutAmount?: true };
@@ -15,7 +18,7 @@ export const withoutRepeats = <Row extends ActKind>(rows: readonly Row[]): Row[]
     return before?.amount?.upTo !== null || !isDeepStrictEqual({ ...before, amount: null }, row);
   });
 
-/** Joins one scope's row for acts without an amount to a range of amounts that says the same. */
+/** Merges a scope's row for acts without an amount into an amount range that is otherwise identical. */
 const joinWithoutAmount = (rows: readonly Record<string, unknown>[]): readonly object[] => {
   const without = rows.find(({ amount }) => amount === null);
   const same = rows.find((row) => row !== without && isDeepStrictEqual({ ...row, amount: null }, without));
@@ -44,8 +47,8 @@ const mergeBy = (rows: readonly Record<string, unknown>[], depth: number): reado
 };
 
 /**
- * Merges the powers, channels and products whose rows say the same for every amount. Those that say the same as the
- * unnamed ones are no longer named.
+ * Merges the powers, channels and products whose rows are identical for every amount. Keys that match the
+ * default (null) row are folded into it.
  */
 export const mergeRows = <Row extends ActKind>(rows: readonly Row[]): Merged<Row>[] =>
   mergeBy(withoutRepeats(rows), 0) as Merged<Row>[];

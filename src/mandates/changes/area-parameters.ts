@@ -64,7 +64,10 @@ const lowered: Loosens = (before, after) => Number(after ?? 0) < Number(before ?
 const extended: Loosens = (before, after) =>
   (after as string[]).some((key) => !(before as string[]).includes(key));
 
-/** A parameter that is not listed here counts as loosened by any change. */
+/**
+ * For each parameter, the test for whether a change loosens it. Any change to an unlisted parameter counts as
+ * loosening.
+ */
 const loosening: Readonly<Record<string, Loosens>> = {
   name: never,
   acronym: never,
@@ -105,6 +108,9 @@ export const changedValues = (
       : [{ name, before: old, after: next, loosens: loosens(name)(old, next) }];
   });
 
-/** Every parameter of an area that changes, and whether the change lets the area do more or keep less. */
+/**
+ * Lists the changed parameters of an area, and whether each change loosens a restriction or shortens
+ * retention.
+ */
 export const changedParameters = (before: AreaParameters, after: AreaParameters): ParameterChange[] =>
   changedValues(valuesOf(before), valuesOf(after), (name) => loosening[name] ?? (() => true));

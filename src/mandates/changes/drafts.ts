@@ -23,7 +23,7 @@ import { mandateTemplates, templateSchema } from './templates.ts';
 const operation = operationsOf('mandates');
 const noStates = { instruments: [], people: [], rules: [], approvals: [] };
 
-/** What an editor needs while a company's record is being written. Nothing is stored. */
+/** Registers the routes that the editor uses while a company record is being drafted. They store nothing. */
 export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
   app.get(
     '/v1/mandates/templates',

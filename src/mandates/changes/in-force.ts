@@ -66,7 +66,10 @@ export const compareKey = (kind: keyof Catalog, stored: object | null, after: { 
   };
 };
 
-/** `found` is null if the source did not answer, and undefined if it was not asked. */
+/**
+ * Classifies a source lookup. `found` is null if the source did not respond, and undefined if it was not
+ * queried.
+ */
 const sourceOf = (found: boolean | null | undefined): Preview['comparedWith'] =>
   found === null ? 'unavailable' : found ? 'source' : 'nothing';
 
@@ -80,7 +83,10 @@ const civilValues = ({ alive, birthdays, emancipated, capacity, assistants, marr
   ...(marriage?.married && { separateProperty: marriage.separate, spouse: marriage.spouse }),
 });
 
-/** False for somebody who is only listed as a representative, whose first record replaces nothing. */
+/**
+ * Whether a record has any civil data. False for a person who is only listed as a representative, whose first
+ * record therefore replaces nothing.
+ */
 const hasCivilData = ({
   alive,
   birthdays,
@@ -91,7 +97,10 @@ const hasCivilData = ({
 }: CivilRecord): boolean =>
   emancipated || [alive, birthdays, capacity, assistants, marriage].some((value) => value !== null);
 
-/** Compares a person's first record with what the people system says about who signs with or for them. */
+/**
+ * Compares a person's first stored record with their civil record (capacity, assistants, marriage) in the
+ * people system.
+ */
 export const compareNewPerson = async ({ partners }: InForceDeps, after: Person): Promise<Compared> => {
   const served = await nullIfUnavailable(partners.civilRecords([after.cpf], call));
   const before = served?.value.find((record) => record.document === after.cpf && hasCivilData(record));
@@ -123,7 +132,7 @@ export const readServedPowers = async (
   return { comparedWith: sourceOf(isWhole ? powers.representatives.length > 0 : null), powers };
 };
 
-/** A copy in which every reference to a group has the suffix. */
+/** Returns a deep copy with `suffix` appended to every group reference. */
 const withGroupSuffix = <Value>(value: Value, suffix: string): Value =>
   JSON.parse(JSON.stringify(value), (key, member) => (key === 'group' ? `${member}${suffix}` : member));
 

@@ -16,7 +16,7 @@ export const templateSchema = z
   })
   .meta({ title: 'MandateTemplate' });
 
-/** The clause templates, as a mandate's rules use them. */
+/** Lists the clause templates that a mandate's rules can use. */
 export const mandateTemplates = (): z.output<typeof templateSchema>[] =>
   listTemplates().map(({ id, clause, parameters }) => ({
     id,

@@ -3,8 +3,9 @@ import { contains, datesOf, intersection, isEmpty, spanOf, timeline } from './te
 import { capitalOf, type Holders, poolOf, weightNeeded } from './whole-pools.ts';
 
 /**
- * Permitting rules are alternatives to the engine, so an approval that one rule needs would never be asked for if
- * another admits the same signers. Such a need is compiled into a prohibition that the approval lifts.
+ * The engine treats permitting rules as alternatives, so it would never require one rule's approval (`needs`)
+ * if another rule admits the same signers without it. Such a requirement is therefore compiled into a
+ * prohibition that the approval lifts.
  */
 
 type Scope = Pick<Rule, 'power' | 'exceptPowers' | 'channels' | 'products' | 'band' | 'for'>;
@@ -40,7 +41,7 @@ export const sharedScope = (one: Rule, other: Rule): Scope | null => {
 /** `count` interchangeable seats. `weight` is set for a requirement by weight, which is one seat. */
 type Seats = { role: string | null; holders: string[]; count: number; isAll: boolean; weight?: number };
 
-/** A company's groups: who is in office in each, and the role that it stands for. */
+/** A company's groups: the members in office in each group, and the roles that each group represents. */
 type Roles = Holders & { rolesOf: (group: string) => readonly string[] };
 
 const headsNeeded = ({ min }: Requirement, size: number): number =>
@@ -89,7 +90,7 @@ const admits = (own: readonly Seats[], wanted: readonly Seats[]): boolean => {
       if (free >= 0) taken[free] = seat;
       return free >= 0;
     });
-  // No group has more members than a company has entries.
+  // A company has at most 500 entries, so a larger seat count can never be filled.
   return wanted.every(
     (seats) => seats.count <= 500 && Array.from({ length: seats.count }).every(() => place(seats, new Set())),
   );
@@ -99,7 +100,10 @@ const admits = (own: readonly Seats[], wanted: readonly Seats[]): boolean => {
 const needsOf = ({ alternatives = [] }: Rule): string[] =>
   (alternatives[0]?.needs ?? []).filter((fact) => alternatives.every(({ needs }) => needs?.includes(fact)));
 
-/** The needs of `rule` that `other` would bypass at an instant. */
+/**
+ * Returns the facts that `rule` requires and that its signers could bypass through `other` at the given
+ * instant.
+ */
 const bypassed = (rule: Rule, other: Rule, roles: Roles, time: number): string[] => {
   const own = (rule.alternatives ?? []).map((one) => seatsOf(rule, one, roles, time));
   const admitting = (other.alternatives ?? []).filter((alternative) => {
@@ -109,7 +113,7 @@ const bypassed = (rule: Rule, other: Rule, roles: Roles, time: number): string[]
   return needsOf(rule).filter((fact) => admitting.some(({ needs }) => !needs?.includes(fact)));
 };
 
-/** The prohibitions by which a rule's needs bind the other rules of its company. */
+/** Returns the prohibitions that enforce a rule's required facts (`needs`) on the company's other rules. */
 export const bindingNeeds = (rule: Rule, rules: readonly Rule[], roles: Roles): Rule[] => {
   if (needsOf(rule).length === 0) return [];
   const found = rules.flatMap((other) => {

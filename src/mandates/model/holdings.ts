@@ -23,9 +23,11 @@ const saysWhoSigns = (rules: readonly Rule[]): boolean => rules.some(({ alternat
 export const holdingsOf = (company: Company): string[] =>
   seatsOf(company).flatMap(({ cnpj, rules }) => (saysWhoSigns(rules) ? [] : [cnpj]));
 
-/** A record that takes part in a mandate. */
+/** A company record that contributes to a mandate: the party's own, or a holding's. */
 export type Part = Versioned & {
-  /** The representative that its rules are for; null for the party's own record. */
+  /**
+   * The id of the representative company that this record's rules apply to; null for the party's own record.
+   */
   id: string | null;
   /** The ids of the companies that it lists, where they differ from the CNPJ. */
   aliases: Map<string, string>;

@@ -19,7 +19,7 @@ export const chainOf = ({ instruments }: WithInstruments, id: string | undefined
   return [...chain];
 };
 
-/** The earliest of some days, or of some normalised instants. */
+/** Returns the earliest of the given days or normalised instants. */
 export const earliest = (...dates: (string | undefined)[]): string | undefined => dates.sort()[0];
 
 const narrowed = (term: Term, limit: Term): Term => {
@@ -47,13 +47,16 @@ export const termOf = (company: WithInstruments, entry: Term & Pick<Representati
 export const addDays = (day: string, days: number): string =>
   new Date(Date.parse(day) + days * 86_400_000).toISOString().slice(0, 10);
 
-/** The days of a term that no other term of the same grant may share. The day of a revocation is free. */
+/**
+ * Returns the days that a term occupies, which other terms of the same grant must not overlap. The day of a
+ * revocation is excluded.
+ */
 export const daysOf = ({ from, until, revokedAt }: Term): Pick<Term, 'from' | 'until'> => ({
   from,
   until: earliest(until, revokedAt && addDays(dayInBrazil(new Date(revokedAt)), -1)),
 });
 
-/** The powers of attorney that only one person's entries belong to. */
+/** Returns the powers of attorney that are held by this person alone. */
 export const personalInstruments = (company: Company, cpf: string): Instrument[] => {
   const { instruments = [], people = [] } = company;
   return instruments.filter(({ id, kind }) => {

@@ -122,7 +122,10 @@ const signersOf = (input: QuorumInput): string[][] => {
   return verdict === 'quorum' ? coalitions.minimal : [];
 };
 
-/** Only a revocation may let others sign, and only under "all" or "majority" of heads, or by ending a binding need. */
+/**
+ * Whether a revocation may legitimately let new people sign: a rule requires "all" or a "majority" by head
+ * count, or a required approval no longer applies.
+ */
 const mayGain = (before: QuorumInput, after: QuorumInput): boolean => {
   const applicable = (input: QuorumInput) => input.rules.filter((one) => ruleApplies(one, input));
   const binding = (input: QuorumInput) => applicable(input).filter(({ unless }) => unless).length;

@@ -27,10 +27,13 @@ export const isEmpty = ({ start, end }: Span): boolean => start >= end;
 
 export const contains = ({ start, end }: Span, time: number): boolean => start <= time && time < end;
 
-/** A membership with the time for which it is in office. */
+/** A membership with the time span during which the member is in office. */
 export type Office = Span & { member: Membership };
 
-/** When each membership of a group is in office: an extension ends when the person's next term begins. */
+/**
+ * Returns the time in office of each membership of a group. An extended term ends when the person's next term
+ * begins.
+ */
 export const officesOf = (members: readonly Membership[]): Office[] =>
   [...Map.groupBy(members, ({ person }) => person).values()].flatMap((own) =>
     own.map((member) => {
@@ -41,7 +44,9 @@ export const officesOf = (members: readonly Membership[]): Office[] =>
     }),
   );
 
-/** Whether a person has been revoked by an instant, and has held no office since, nor will. */
+/**
+ * Whether a person was revoked at or before `at`, and has no term of office that ends after that revocation.
+ */
 export const isRevoked = (
   { person, revokedAt = [] }: { person: string; revokedAt?: readonly string[] | undefined },
   groups: readonly { members: readonly Membership[] }[],
@@ -70,7 +75,7 @@ export const timeline = <Value>(
   return pieces;
 };
 
-/** The same membership, ending no later than an instant that is after its start. */
+/** Returns the membership shortened to end no later than `to`, which must be after its start. */
 export const endingBy = (member: Membership, to: string): Membership => {
   const { extension, ...term } = member;
   const end = Date.parse(to);
@@ -80,7 +85,10 @@ export const endingBy = (member: Membership, to: string): Membership => {
     : member;
 };
 
-/** The members of several roles as one group. While a person holds two of them, the one listed first counts. */
+/**
+ * Merges the members of several roles into one group. While a person holds two of the roles, the membership
+ * listed first is used.
+ */
 export const united = (members: readonly Membership[]): Membership[] => {
   const kept: Membership[] = [];
   for (const member of members) {

@@ -81,7 +81,8 @@ const unlinkedDelegations = (company: Company): Warning[] =>
   });
 
 const ruleWarnings = (company: Company, now: number): Warning[] => {
-  // Most companies have no such rule, and a file may have a hundred thousand of them.
+  // Skip compilation if no rule can raise a warning. That is true of most companies, and a file may list
+  // 100,000.
   if (!/"(needs|review|template|weight)":/.test(JSON.stringify(company.rules ?? []))) return [];
   const { name } = company;
   const compiled = compile(company, { version: 0, prefix: '', limitsPerson: () => false });

@@ -1,7 +1,10 @@
 import type { Alternative, Requirement, Rule } from '../../quorum/contract.ts';
 import { contains, datesOf, type Office, spanOf, timeline } from './terms.ts';
 
-/** "All" and "majority" must not shrink because of how a role is spelt, or because a partner's entry ended. */
+/**
+ * Computes the pools that "all" and "majority" are measured against. A pool must not shrink because a role is
+ * spelt differently, or because a partner's entry ended.
+ */
 
 export type OfficesOf = (group: string) => readonly Office[];
 
@@ -23,7 +26,10 @@ const mapRequirements = (
 const requirementsOf = ({ alternatives = [] }: Rule): Requirement[] =>
   alternatives.flatMap(({ requires = [] }) => requires);
 
-/** @param widened the group that also has a role's other spellings, except those in `named` */
+/**
+ * Makes a rule's "all" and "majority" requirements count every spelling of their roles.
+ * @param widened returns the group that also includes a role's other spellings, except those in `named`
+ */
 export const withRoleVariants = (
   rule: Rule,
   widened: (group: string, named: readonly string[]) => string,
@@ -35,7 +41,10 @@ export const withRoleVariants = (
       })
     : rule;
 
-/** The offices that can fill a requirement's seats: a mandatory person has a seat of their own. */
+/**
+ * Returns the offices that can fill a requirement's seats. Mandatory signers are excluded unless
+ * `mandatoryCounts` is set.
+ */
 export const poolOf = (
   officesOf: OfficesOf,
   { group }: Requirement,
@@ -68,7 +77,10 @@ export const capitalOf = (
 const weightAt = (pool: readonly Office[], time: number): number =>
   pool.reduce((sum, office) => sum + (contains(office, time) ? (office.member.weight ?? 0) : 0), 0);
 
-/** A sheet may repeat somebody's quotas beside each of their roles, so the other roles count a person once. */
+/**
+ * Returns the total capital at an instant. A spreadsheet may repeat a person's quotas for each of their
+ * roles, so roles outside the pool count each person once.
+ */
 const totalAt = ({ pool, others }: Capital, time: number): number => {
   const inOffice = (offices: readonly Office[]) => offices.filter((office) => contains(office, time));
   const weights = new Map<string, number>();
@@ -80,7 +92,7 @@ const totalAt = ({ pool, others }: Capital, time: number): number => {
 
 const officesIn = ({ pool, others }: Capital): Office[] => [...pool, ...others];
 
-/** The whole capital is the largest total that was held so far. */
+/** Returns the company's whole capital: the largest total held at any time up to `time`. */
 const capitalAt = (capital: Capital, time: number): number => {
   const starts = new Set(officesIn(capital).map(({ start }) => start));
   const totals = [...starts].filter((start) => start <= time).map((start) => totalAt(capital, start));
@@ -111,15 +123,17 @@ export const lacksCapital = (rule: Rule, holders: Holders, time: number): boolea
   contains(spanOf(rule), time) && capitalsOf(rule, holders).some((capital) => isShortAt(capital, time));
 
 /**
- * The engine counts a proportion of the current members only. Where those hold less than the capital, the rule asks for
- * a fixed weight instead, and is repeated for each time that the capital grew.
+ * Rewrites a rule so that its proportions refer to the whole capital, since the engine counts only current
+ * members. If those hold less than the whole, the rule requires a fixed weight instead, with one copy for
+ * each increase in capital.
  */
 export const ofWholeCapital = (rule: Rule, holders: Holders): Rule[] => {
   const capitals = capitalsOf(rule, holders);
   if (capitals.some(({ pool }) => pool.some(({ member }) => member.weight === undefined))) {
     const { alternatives: _, ...scope } = rule;
     const text = 'A regra conta o capital, mas faltam as quotas de parte dos sócios.';
-    // This text does not change with the rule or its partners, so a reviewer's reading holds for one version only.
+    // The text stays the same when the rule or the partners change, so the id includes the version to keep a
+    // reviewer's interpretation from carrying over.
     return [{ ...scope, id: `${rule.id}/v${rule.version}`, coverage: 'unknown', text }];
   }
   if (!capitals.some(isEverShort)) return [rule];

@@ -52,7 +52,10 @@ const findDocument = async (
   return rows[0] && (await listDocuments(db, rows[0].parte, sha256))[0];
 };
 
-/** An individual's record and documents. No CPF is in a URL, so that none reaches an access log. */
+/**
+ * Registers the routes for an individual's record and documents. CPFs are kept out of URLs, and therefore out
+ * of access logs.
+ */
 export const addPersonRoutes = (app: App, deps: Deps): void => {
   app.post(
     '/v1/mandates/people/lookup',

@@ -72,7 +72,10 @@ export const readAreaNames = async (db: Db): Promise<Map<string, string>> => {
   return new Map(rows.map(({ chave, nome }) => [chave, nome]));
 };
 
-/** Reading the powers, platforms and signature methods, and what a new installation still lacks. */
+/**
+ * Registers the routes for the catalog (powers, platforms, signature methods) and for the setup status of a
+ * new installation.
+ */
 export const addReferenceRoutes = (app: App, { db, config }: { db: Db; config: Config }): void => {
   const power = { version: 1, record: { key: 'sell_property', name: 'Vender imóvel' }, builtIn: null };
   app.get(

@@ -39,7 +39,10 @@ const restoreWarning = async (context: CliContext): Promise<string | undefined> 
     : undefined;
 };
 
-/** For commands that show stored records. They are not refused, because an operator needs them to repair a restore. */
+/**
+ * Warns that a restore may have undone changes. Commands that show stored records warn instead of failing,
+ * because an operator needs them to repair the restore.
+ */
 export const warnOfRestore = async (context: CliContext): Promise<void> => {
   const warning = await restoreWarning(context).catch(
     (error: unknown) => `cannot tell whether the database was restored: ${messageOf(error)}`,
@@ -47,7 +50,7 @@ export const warnOfRestore = async (context: CliContext): Promise<void> => {
   if (warning) context.stderr.write(`warning: ${warning}\n`);
 };
 
-/** A CPF or CNPJ without its punctuation; any other key as it is. */
+/** Strips the punctuation from a CPF or CNPJ. Other keys are returned unchanged. */
 const keyOf = (text: string): string =>
   /^\w{2,3}\.\w{3}\.\w{3}(\/\w{4})?-\d{2}$/.test(text) ? text.replace(/\W/g, '') : text;
 

@@ -8,7 +8,10 @@ import { revokeAnswer } from '../store/answers.ts';
 const revokedEntry = z.object({ id: z.string(), area: z.string(), revokedAt: z.coerce.date() });
 const replacedEntry = z.object({ id: z.string(), area: z.string(), by: z.string() });
 
-/** The kept answers that a lost answer contradicted. Without it they would apply again. */
+/**
+ * Finds stored review answers that were superseded by an answer lost in the restore. Unless they are revoked,
+ * they would apply again.
+ */
 const findReplaced = async (db: Db, backlog: Backlog) => {
   const entries = entriesOf(backlog, 'desk.answer-replaced', replacedEntry);
   const { rows } = await db.query<{ id: string }>(
@@ -56,7 +59,10 @@ const replayRejections = async (db: Db, backlog: Backlog): Promise<Undone[]> => 
   }));
 };
 
-/** Ends the subscriptions that were cancelled or moved to another address, unless they were made again since. */
+/**
+ * Deletes the subscriptions that were cancelled or moved to another address, unless they have been recreated
+ * since.
+ */
 const replayUnsubscriptions = async (db: Db, backlog: Backlog): Promise<void> => {
   await db.query(
     `DELETE FROM mandate_subscriptions s USING json_to_recordset($1) AS ended (hash text, at timestamptz)
@@ -65,7 +71,10 @@ const replayUnsubscriptions = async (db: Db, backlog: Backlog): Promise<void> =>
   );
 };
 
-/** Ends again the approvals, proposed changes and work list subscriptions that a restore brought back. Idempotent. */
+/**
+ * Reapplies the approval revocations, change rejections and work list unsubscriptions that a restore undid.
+ * Idempotent.
+ */
 export const replayEndings = async (db: Db, backlog: Backlog): Promise<Undone[]> => {
   await replayUnsubscriptions(db, backlog);
   return [...(await replayRevocations(db, backlog)), ...(await replayRejections(db, backlog))];

@@ -20,8 +20,9 @@ const documentsIn = (json: string): string[] =>
 const withHeadOffice = (key: string): string[] => (isCnpj(key) ? [key, headOfficeOf(key)] : [key]);
 
 /**
- * Treats an answer as unavailable while it is about an unconfirmed area, company or person, including a holding or
- * representative that it names. The order then waits, and no signature completes it.
+ * Wraps a source so that a response counts as unavailable if it involves an unconfirmed area, company or
+ * person, including a holding or representative that it names. The order then waits, and no signature can
+ * complete it.
  */
 export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source): Source => {
   let known: { readonly until: number; readonly exists: Promise<boolean> } | undefined;
@@ -40,7 +41,7 @@ export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source
     answering: Promise<PartnerResult<T>>,
   ): Promise<PartnerResult<T>> => {
     const answer = await answering;
-    // Evidence is also read to show a past decision.
+    // Recorded evidence is also read to display past decisions, and those reads must not be blocked.
     if ((call.recorded && call.account?.flow !== 'assembly') || !(await anyExists())) return answer;
     const keys = [...asked, ...documentsIn(answer.raw)].flatMap(withHeadOffice);
     if (!(await isAnyUnconfirmed(db, keys))) return answer;

@@ -14,7 +14,10 @@ import { replayEndings } from './endings.ts';
 import { guardDelayMs } from './guard.ts';
 import { isSubject, recheckOrdersOf } from './unconfirmed.ts';
 
-/** A person is named by `subject`, the keyed hash of the CPF. `sha256` is null where no record was confirmed. */
+/**
+ * A journal entry that lists records. `subject` identifies a person by the keyed hash of their CPF. `sha256`
+ * is null if a record was confirmed as absent.
+ */
 const recordsEntry = z.object({
   records: z.array(
     z.object({
@@ -26,7 +29,10 @@ const recordsEntry = z.object({
   ),
 });
 
-/** `key` is the keyed hash for a person whom no restored mandate names. */
+/**
+ * A journalled change to a record. For a person who appears in no restored mandate, `key` is the keyed hash
+ * of their CPF.
+ */
 type Change = { kind: string; key: string; sha256: string | null; at: string };
 
 const findPeople = async (journal: Journal): Promise<Map<string, string>> => {
@@ -37,7 +43,10 @@ const findPeople = async (journal: Journal): Promise<Map<string, string>> => {
   return new Map(rows.flatMap(({ cpf }) => hashesOf(cpf).map((hash) => [hash, cpf])));
 };
 
-/** The last state of each record, including what was confirmed in this database while it could not publish. */
+/**
+ * Returns the latest journalled state of each record, including confirmations that this database has not yet
+ * published.
+ */
 const newestChanges = async (journal: Journal, backlog: Backlog): Promise<Change[]> => {
   const local = { entries: await unpublishedEntries(journal, 'desk.confirmed') };
   const changes = [
@@ -48,14 +57,17 @@ const newestChanges = async (journal: Journal, backlog: Backlog): Promise<Change
     .sort((one, next) => one.at.localeCompare(next.at))
     .flatMap(({ records, at }) => records.map((record) => ({ ...record, at })));
   const people = changes.some(({ subject }) => subject) ? await findPeople(journal) : undefined;
-  // A rotation gives a person another hash, so records are told apart by their keys where those are known.
+  // Key rotation changes a person's hash, so records are identified by their real keys if those are known.
   const newest = new Map<string, Change>();
   for (const { subject = '', key = people?.get(subject) ?? subject, ...change } of changes)
     newest.set(`${change.kind} ${key}`, { ...change, key });
   return [...newest.values()];
 };
 
-/** Powers, platforms and signature methods are only listed: every order reads them. */
+/**
+ * The record kinds whose lost changes block orders. Lost changes to powers, platforms and signature methods
+ * are only reported, because every order reads them.
+ */
 const heldKinds = ['areas', 'companies', 'people'];
 
 type Compared = Change & { id: string | null; isLost: boolean; isStored: boolean };
@@ -77,7 +89,10 @@ const compareSql = `
   )
   SELECT * FROM change WHERE "isLost"`;
 
-/** Lets the database recognise the people who are unconfirmed under their keyed hashes. */
+/**
+ * Stores the hash keys, so that SQL can match a CPF to an unconfirmed person who is known only by a keyed
+ * hash.
+ */
 const storeSubjectKeys = async (tx: Tx, journal: Journal): Promise<void> => {
   for (const { inner, outer } of await subjectPads(journal))
     await tx.query('INSERT INTO lost_subject_keys VALUES ($1, $2) ON CONFLICT DO NOTHING', [inner, outer]);
@@ -99,8 +114,9 @@ const undoneOf = ({ kind, key, id, at, isStored }: Compared): Undone => {
 };
 
 /**
- * Reapplies what was ended, and marks each record whose latest change is missing as unconfirmed. The changes themselves
- * are not reapplied: the journal has only their hashes, and a restore is often made to undo one. Idempotent.
+ * Reapplies revocations, rejections and unsubscriptions, and marks each record whose latest change is missing
+ * as unconfirmed. The changes themselves are not reapplied: the journal has only their hashes, and a restore
+ * is often made to undo one. Idempotent.
  */
 export const replayMandates = async (journal: Journal, backlog: Backlog): Promise<Undone[]> => {
   const lost = await transaction(journal.db, async (tx) => {

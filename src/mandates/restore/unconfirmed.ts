@@ -8,7 +8,7 @@ import { lockMandates } from '../store/records.ts';
 /** A record whose latest change a restore undid. */
 export type Unconfirmed = {
   readonly kind: string;
-  /** For a person whose CPF the restore lost too, its keyed hash. */
+  /** The record's key, or the keyed hash of a person's CPF if the restore also lost the CPF. */
   readonly key: string;
   /** When the lost change was made. */
   readonly changedAt: Date;
@@ -56,8 +56,8 @@ export const recheckOrdersOf = async (db: Db, records: readonly RecordKey[]): Pr
 };
 
 /**
- * Declares the stored versions of records to be the right ones, all or none, and returns them.
- * @throws ExpectedError for a key that is not unconfirmed
+ * Confirms that the stored versions of the records are correct, in one transaction, and returns the records.
+ * @throws ExpectedError if a key does not belong to an unconfirmed record
  */
 export const confirmRecords = (
   db: Pool,

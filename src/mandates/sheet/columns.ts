@@ -4,7 +4,7 @@ import { type Cell, cellText, isEmpty, type Row } from '../../platform/files/tab
 import { readDate } from '../../shared/written/date.ts';
 import { readNumber } from '../../shared/written/number.ts';
 
-/** The column titles of each field, as `titleKey` writes them. Messages name the first. */
+/** The accepted column titles for each field, normalised by `titleKey`. Error messages use the first one. */
 const titles = {
   cnpj: ['cnpj', 'cnpjdaempresa'],
   company: ['empresa', 'razaosocial', 'nomedaempresa', 'company'],
@@ -31,16 +31,22 @@ const fieldNamed = (title: string): Field | undefined => {
 };
 
 export type ColumnChoices = {
-  /** `TITLE=FIELD`: reads a column as the field with that usual title. */
+  /**
+   * Mappings of the form `TITLE=FIELD`. Each reads the column TITLE as the field whose standard title is
+   * FIELD.
+   */
   readonly map?: readonly string[] | undefined;
   /** Titles of columns to leave out. */
   readonly ignore?: readonly string[] | undefined;
 };
 
 export type SheetColumn = {
-  /** As written, or `column 7` if the column has none. */
+  /** The title as written in the header, or a placeholder such as `column 7` if it is blank. */
   readonly title: string;
-  /** Undefined if the title is unknown, and `ignored` if an option leaves the column out. */
+  /**
+   * The field that the column maps to: undefined if its title is unknown, or `ignored` if an option excludes
+   * it.
+   */
   readonly field: Field | 'ignored' | undefined;
 };
 
@@ -62,7 +68,10 @@ const chosenFields = (where: Where, { map = [], ignore = [] }: ColumnChoices) =>
     ...ignore.map((title) => ({ title, field: 'ignored' as const })),
   ].map((choice) => ({ ...choice, key: titleKey(choice.title) }));
 
-/** The meaning of each column, by an option or by its title. @throws FileError for an invalid `map` */
+/**
+ * Maps each column to a field, using the options first and then the column's title.
+ * @throws FileError for an invalid `map`
+ */
 export const readColumns = (
   where: Where,
   header: readonly string[],
@@ -75,12 +84,19 @@ export const readColumns = (
   });
 };
 
-/** Whether a sheet with these columns may be the list of representatives, even if it cannot be read as it is. */
+/**
+ * Whether these columns suggest a list of representatives, even if the sheet needs further options to be
+ * read.
+ */
 export const listsPeople = (columns: readonly SheetColumn[]): boolean =>
   columns.some(({ title }) => titleKey(title).includes('cpf')) ||
   required.filter((field) => columns.some((column) => column.field === field)).length >= 3;
 
-/** @throws FileError if a required column is missing, two mean the same, or an option names none or one twice */
+/**
+ * Validates the column mapping.
+ * @throws FileError if a required column is missing, two columns map to one field, or an option names an
+ * unknown column or conflicts with another option
+ */
 export const checkColumns = (where: Where, columns: readonly SheetColumn[], choices: ColumnChoices): void => {
   const found = columns.map(({ title }) => quoted(title)).join(', ');
   const chosen = chosenFields(where, choices);

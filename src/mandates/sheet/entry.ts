@@ -14,7 +14,7 @@ export const renewalOf = (terms: readonly Representative[]): Partial<Representat
 };
 
 /**
- * The entry that a row makes of a stored one. An empty cell clears its field, and a field without a column stays.
+ * Applies a row to a stored entry. An empty cell clears its field, and a field without a column is unchanged.
  * @param isNamed whether a rule of the company names the role with this id
  */
 export const entryOf = (
@@ -24,14 +24,15 @@ export const entryOf = (
 ): Record<string, unknown> => {
   const entry: Record<string, unknown> = { ...stored, ...given };
   const { role, until, reservations = [] } = stored;
-  // Another spelling must not take the person out of the rules.
+  // Keep the stored spelling of the role if no rule names the new one, so that the rules still apply to the
+  // person.
   if (
     role !== undefined &&
     roleId(role) !== roleId(String(given.role)) &&
     !isNamed(roleId(String(given.role)))
   )
     entry.role = role;
-  // An earlier last day ends the office, as in the portal.
+  // Moving the last day earlier also removes any extension of the term, as it does in the portal.
   if (until !== undefined && typeof given.until === 'string' && given.until < until)
     Object.assign(entry, { afterTerm: undefined, afterTermUntil: undefined });
   // One cell cannot say which of several reservations it replaces.

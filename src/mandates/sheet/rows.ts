@@ -64,14 +64,17 @@ export type SheetRows = {
   assumptions: Assumptions;
   /** The titles of columns in which a merged cell gave its value to several rows. */
   mergedColumns: string[];
-  /** The titles of columns with a date such as 03/04/2026, which no option said how to read. */
+  /** The titles of columns with an ambiguous date such as 03/04/2026, if no option set the date order. */
   dayFirstColumns: string[];
 };
 
 /** Maximum number of sheets to inspect, since each must be opened to read its titles. */
 const maxSheets = 30;
 
-/** The only visible sheet that may list representatives. Undefined leaves the choice to the reader. */
+/**
+ * Returns the only visible sheet that may list representatives, or undefined to use the table reader's
+ * default.
+ */
 const chooseSheet = async (source: Source, options: SheetOptions): Promise<string | undefined> => {
   const open = (sheet?: string) => openTable(source, { ...options, sheet, repeatMerged: true });
   await using active = await open();
@@ -96,7 +99,10 @@ const chooseSheet = async (source: Source, options: SheetOptions): Promise<strin
 const isRead = (column: SheetColumn): column is { title: string; field: Field } =>
   column.field !== undefined && column.field !== 'ignored';
 
-/** The columns with a cell that is merged over data rows. @throws FileError for one that covers a second column that is read */
+/**
+ * Returns the titles of the columns that have a cell merged across data rows.
+ * @throws FileError if a merged cell extends into another imported column
+ */
 const mergedColumns = (
   { name }: Source,
   { rows, merged }: WholeTable,

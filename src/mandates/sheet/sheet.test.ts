@@ -12,7 +12,7 @@ const expired = { ...ana, from: '2015-01-01', until: '2019-12-31' };
 const current = { ...ana, from: '2020-01-01', until: '2089-12-31' };
 const future = { ...ana, from: '2090-01-01', until: '2094-12-31' };
 
-/** The people of a stored company after a sheet whose rows are all for Ana. */
+/** Imports a sheet whose rows are all for Ana into a stored company, and returns the company's people. */
 const imported = async (people: object[], [titles, ...rows]: string[], replace = false) => {
   const stored = { n: 1, versao: 1, conteudo: JSON.stringify({ cnpj, name: 'Prado Ltda', people }) };
   const db = { query: async () => ({ rows: [stored] }) } as unknown as Db;
@@ -106,7 +106,7 @@ describe('spreadsheet layout', () => {
   const ceilings = ({ people }) => people.map(({ upTo }) => upTo);
 
   it('applies a merged ceiling and a merged CNPJ to all their rows', async () => {
-    // The value that the merged cell covers in the last row is not shown to anybody.
+    // The last row has a value hidden under the merged cell, which a spreadsheet user would not see.
     const rows = [
       [...titles, 'Alçada'],
       row(0, 70000),

@@ -22,7 +22,7 @@ export const noticeCodes = ['renamed', 'cleared', 'revoked'] as const;
 export type SheetNotice = { line: number; code: (typeof noticeCodes)[number]; field: Field; message: string };
 
 export type Sheet = Omit<SheetRows, 'rows'> & {
-  /** Each company of the sheet with its people, and everything else as stored. */
+  /** One entry per company in the sheet, with its people from the sheet and its other fields as stored. */
   entries: RawEntry[];
   /** The stored version that each entry extends, by CNPJ; 0 for a new company. */
   basedOn: Record<string, number>;
@@ -59,7 +59,7 @@ export const readSheet = async (
   };
 };
 
-/** How a sheet was read, one statement in each line. */
+/** Describes the assumptions made in reading a sheet, one per line. */
 export const assumedTexts = ({ assumptions, mergedColumns, dayFirstColumns }: Sheet): string[] => [
   formatText(assumptions),
   ...skippedTexts(assumptions),

@@ -15,7 +15,10 @@ export type Unreadable = { readonly unreadable: string };
 export const isUnreadable = (value: unknown): value is Unreadable =>
   typeof value === 'object' && value !== null && 'unreadable' in value;
 
-/** Dates and amounts are quoted. Other cells hold personal data, which errors must not repeat. */
+/**
+ * Builds an error that quotes the cell. Use it only for dates and amounts, because other cells hold personal
+ * data that errors must not repeat.
+ */
 const unreadable = (expected: string, text: string): Unreadable => ({
   unreadable: `expected ${expected}; found ${quoted(text)}`,
 });
@@ -29,7 +32,7 @@ const dayOf = (text: string, title: string, { dateOrder, centuryStart }: ValueOp
   return day ?? unreadable('a date such as 31/12/2026, or an empty cell for an open term', text);
 };
 
-/** A cell as the mandates file writes it; undefined if it is empty. */
+/** Converts a cell to the value format of the mandates file. Returns undefined for an empty cell. */
 export const fieldValue = (
   { field, title }: { field: Field; title: string },
   cell: Cell | undefined,

@@ -3,7 +3,10 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { respondToSheet, type SheetQuery } from './response.ts';
 
-/** The thread has no connection: it sends its statement through `database`, and gets the result back. */
+/**
+ * The input of the worker thread. The thread has no database connection, so it sends its query through the
+ * `database` port.
+ */
 export type SheetTask = { query: SheetQuery; bytes: Uint8Array; database: MessagePort };
 
 /** The response as JSON, and the companies that it discloses. */

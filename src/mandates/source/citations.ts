@@ -7,7 +7,9 @@ import type { CompiledPart, Mandate } from '../model/powers.ts';
 import { type Company, documentOf, type Instrument, type Representative } from '../model/schema.ts';
 import { officesOf } from '../model/terms.ts';
 
-/** What a representative, rule or approval rests on. `documents` are hashes. */
+/**
+ * The legal source of a representative, rule or approval. `documents` holds the hashes of the cited files.
+ */
 export type Citation = {
   instrument?: Pick<Instrument, 'kind' | 'title' | 'issued' | 'registry'>;
   clause?: string | undefined;
@@ -15,14 +17,20 @@ export type Citation = {
   documents: string[];
 };
 
-/** One record's part in a powers response. Entries that have nothing to cite are left out. */
+/**
+ * The citations that one company record contributes to a powers response. Entries without a citation are
+ * omitted.
+ */
 export type CitedMandate = {
   cnpj: string;
   name: string;
   version: number;
-  /** For each of the record's groups, the groups of the roles that it is made of. */
+  /** Maps each of the record's groups to the single-role groups that it combines. */
   groups: Record<string, string[]>;
-  /** `start` and `end` bound the time in office, in milliseconds; null is open. */
+  /**
+   * The cited grants. `start` and `end` bound the time in office, in epoch milliseconds; null means
+   * unbounded.
+   */
   grants: (Citation & {
     person: string;
     role: string;
@@ -30,14 +38,14 @@ export type CitedMandate = {
     start: number | null;
     end: number | null;
   })[];
-  /** `ids` are those of the compiled rules. */
+  /** The cited rules, each with the ids of the engine rules compiled from it. */
   rules: (Citation & { ids: string[] })[];
   approvals: (Citation & { id: string })[];
 };
 
-/** A cited record, with who approved that version and the names of its files by hash. */
+/** A cited record, with the approver of that version and its file names keyed by hash. */
 export type MandateProvenance = CitedMandate & {
-  /** Null if retention has removed the version. */
+  /** When the version took effect and who approved it; null if retention has removed the version. */
   stored: { at: string; approver: string | null } | null;
   fileNames: Record<string, string>;
 };
@@ -100,11 +108,14 @@ const citedMandate = (
   };
 };
 
-/** Returns what a powers response rests on. It is kept with the response, so that later versions cannot change it. */
+/**
+ * Returns the citations behind a powers response. They are stored with the response, so that later versions
+ * cannot change them.
+ */
 export const citationsOf = ({ parts }: Mandate, powers: CompanyPowers): CitedMandate[] =>
   parts.map((part) => citedMandate(part, powers));
 
-/** Adds to each cited record who approved its version, and the names of its files. */
+/** Adds the approver of its version and its file names to each cited record. */
 export const readProvenance = async (
   db: Db,
   cited: readonly CitedMandate[],

@@ -41,8 +41,8 @@ export const completed = async <T extends { document: string }>(
 };
 
 /**
- * Only a person's own record replaces the people system. A company that lists them gives their name and address, and
- * says nothing about death, capacity or marriage.
+ * Completes stored people with data from the people system, unless they have their own stored record. A
+ * company's entry gives only a name and contact details, and nothing about death, capacity or marriage.
  */
 export const completedPeople = <T extends PersonContact>(
   asked: Asked<T>,

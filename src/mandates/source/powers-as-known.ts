@@ -11,7 +11,10 @@ export type KnownPowers = {
   powers: CompanyPowers;
   /** Death and incapacity of the representatives, as on record at that instant. */
   contacts: PersonContact[];
-  /** The instant precedes the first version of a record, whose undated entries were assumed to hold already. */
+  /**
+   * True if the instant precedes a record's first version, in which case its undated entries are assumed to
+   * have been in force.
+   */
   isBeforeRecord: boolean;
   /** A restore may have undone a change to one of the records that were read. */
   isUnconfirmed: boolean;
@@ -41,6 +44,9 @@ export const readPowersAsKnown = async (
   };
 };
 
-/** The keys of all powers. A mistyped key would match a rule for all powers, and miss a prohibition. */
+/**
+ * Lists the valid power keys. Callers must check against them: a mistyped key would match a wildcard rule but
+ * miss a prohibition.
+ */
 export const listPowerKeys = async (db: Pool): Promise<string[]> =>
   (await catalogInForce(db)).powers.map(({ key }) => key);

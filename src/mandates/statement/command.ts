@@ -13,7 +13,10 @@ import { cnpj, day } from '../model/fields.ts';
 import type { Reading } from '../view/schema.ts';
 import { issueStatement } from './statement.ts';
 
-/** The certificate that the API signs with, which hosts without a common home share through the store. */
+/**
+ * Opens the same signing certificate that the API uses. Hosts without a shared home directory get it from the
+ * object store.
+ */
 const openSigner = (config: Config): Promise<DocumentSigner> => {
   const secret = config.PERSON_ID_KEY;
   return secret

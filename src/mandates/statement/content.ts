@@ -38,7 +38,7 @@ export type CitedVersion = {
   since: Date;
   approver: string | null;
   isErased: boolean;
-  /** Stored after the version that the day is read from. */
+  /** True if this version was stored after the one that the statement is based on. */
   isLater: boolean;
 };
 
@@ -52,7 +52,7 @@ type Input = {
   overview: Pick<CompanyView, 'mergedSigning' | 'isWhole'>;
   names: Names;
   versions: readonly CitedVersion[];
-  /** A client is not told who at the bank approved a version. */
+  /** True if the statement is for a client, who must not see who at the bank approved a version. */
   isClient: boolean;
 };
 
@@ -207,7 +207,7 @@ const notesOf = ({ cnpj, records, overview, versions }: Input): string[] =>
     'Esta declaração reproduz o cadastro do banco e não autoriza nenhum ato. Não considera o uso de limites por período, o acesso a canais nem as respostas de revisores.',
   ].filter((note) => note !== false);
 
-/** Words the statement. Each company that represents this one gets its own tables. */
+/** Builds the text of a statement. Each company that represents this one gets its own tables. */
 export const statementOf = (input: Input): Statement => {
   const { records, moment, overview, names } = input;
   const company = records.own.content;
@@ -252,7 +252,7 @@ export const statementOf = (input: Input): Statement => {
     ],
     sections: sections
       .filter((section) => section.rows.length > 0)
-      // Clauses quote CPFs too.
+      // Mask every cell, because quoted clauses can contain CPFs too.
       .map((section) => ({ ...section, rows: section.rows.map((cells) => cells.map(maskCpfs)) })),
     notes: notesOf(input),
   };

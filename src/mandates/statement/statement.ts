@@ -44,7 +44,10 @@ const requireConfirmed = async (db: Pool, cnpj: string, { own, holdings }: Recor
     );
 };
 
-/** The version that each record was read from and, as known today, the later ones that may correct its dates. */
+/**
+ * Returns the version that each record was read from. For the `known` view of a past day, it also returns
+ * later versions, which may correct dates.
+ */
 const readCitedVersions = async (
   db: Pool,
   { own, holdings }: Records,

@@ -5,7 +5,7 @@ import { type Company, type MandateRule, type Representative, signersOf } from '
 import type { CompanyView, EntryState } from '../view/schema.ts';
 import { dayWords } from '../view/words.ts';
 
-/** The sentences of a statement of powers. */
+/** Builds the Portuguese sentences of a statement of powers. */
 
 export type Names = Readonly<Record<string, string>>;
 type Row = CompanyView['mergedSigning'][number];

@@ -13,7 +13,10 @@ const titles = [
   'Aprovada por',
 ];
 
-/** The workbook's column for each table column that is not the first of its table and has another title. */
+/**
+ * Maps a statement column's title to its workbook column, if they differ. A table's first column always goes
+ * to "Item".
+ */
 const placed: Record<string, string> = {
   Valor: 'Alcance',
   'Cargo e limites': 'Alcance',

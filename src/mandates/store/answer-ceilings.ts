@@ -1,14 +1,16 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { awaitsSecondPersonSql, reviewedCentsSql } from './answers.ts';
 
-/** The kept answers of one review whose ceiling is above the reviewed amount. */
+/**
+ * The stored answers of one review whose requested ceiling exceeds the reviewed amount and awaits approval.
+ */
 export type OpenCeiling = {
   reviewId: string;
   orderKey: string;
   areaId: string;
   reviewer: { id: string; name: string | null };
   reviewedCents: number;
-  /** null: no limit. */
+  /** The requested ceiling in cents; null for no limit. */
   upToCents: number | null;
   validTo: string;
   contractId: string | null;
@@ -26,7 +28,7 @@ export type OpenCeiling = {
 
 const maxListed = 200;
 
-/** The ceilings that wait for a second person in `areas` (null: all), oldest first. */
+/** Lists the ceilings that await a second person's approval in `areas` (null for all areas), oldest first. */
 export const listOpenCeilings = async (
   db: Db,
   { areas, at }: { areas: readonly string[] | null; at: Date },

@@ -10,9 +10,10 @@ import { readVersionAt } from './records.ts';
 const startUnknown = 'O cadastro é posterior a esta data e não diz desde quando a pessoa exerce o cargo.';
 
 /**
- * The entries of a company's first version that have no start date, as they apply to an earlier day. Rules and refusals
- * are assumed to have held and approvals are not. A representative is uncertain, unless their instrument was already
- * issued; leaving them out would lower the number that `all` and `majority` ask for.
+ * Returns the entries of a company's first version that have no start date, as they apply to an earlier day.
+ * Rules and refusals are assumed to have been in force; approvals are not. A representative is marked
+ * uncertain unless their instrument was already issued, since omitting them would lower the count that `all`
+ * and `majority` require.
  */
 const undatedPart = (first: Company, day: string, assumesAll: boolean): Company => {
   const { instruments: _, people = [], rules = [], approvals = [], ...company } = first;

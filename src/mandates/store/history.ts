@@ -3,8 +3,9 @@ import type { Company, Content, Kind } from '../model/schema.ts';
 import { companyAsKnown } from './known-at.ts';
 
 /**
- * A record at a past instant according to what is known now, under the number of the version that was stored then.
- * Null if it was not stored yet. If retention has removed that version, the oldest remaining one stands in.
+ * Returns a record at a past instant as known today, with the number of the version stored at that time.
+ * Returns null if it was not stored yet. If retention has removed that version, the oldest remaining one is
+ * used.
  */
 export const readRecordAsOf = async <K extends Kind>(
   db: Db,
@@ -54,8 +55,9 @@ export const readRepresentedNames = async (db: Db, document: string, limit: numb
 };
 
 /**
- * The given CPFs and CNPJs, with every stored company that one of them represents, directly or through others, and
- * everybody who has named one of them as their spouse: a spouse who is dead or unknown is no signer of their orders.
+ * Expands CPFs and CNPJs with every stored company that they represent, directly or indirectly, and every
+ * person who lists one of them as spouse. Spouses need this lookup because a dead or unknown spouse is not a
+ * participant of the affected orders.
  */
 export const withRepresented = async (db: Db, documents: readonly string[]): Promise<string[]> => {
   const { rows } = await db.query<{ documento: string }>(

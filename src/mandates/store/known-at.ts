@@ -7,7 +7,7 @@ import { withDistinctInstruments } from './instrument-ids.ts';
 /** A representative, rule or approval. */
 type Item = Term & Pick<Representative, 'instrument' | 'clause'> & { id?: string | undefined };
 
-/** A list in a later version. `isDated` tells whether an entry that was added since says when it began. */
+/** One entry list of a later version. `isDated` returns whether a newly added entry has a start date. */
 type Version<T> = { items: readonly T[]; isDated: (item: Item) => boolean };
 
 /** Predicates that match an entry to the same entry in a later version, most reliable first. */
@@ -53,7 +53,10 @@ const sameClause: Matchers<Item> = [
   (one, other) => one.from !== undefined && one.from === other.from,
 ];
 
-/** `known` with the dates of `later`. Dropping only `afterTerm` is a dismissal without a date. */
+/**
+ * Returns `known` with the dates of `later`. Removing only `afterTerm` counts as an undated dismissal, so it
+ * is not applied retroactively.
+ */
 const redated = <T extends Item>(known: T, later: T): T => {
   const { from, until, afterTerm, afterTermUntil } = later;
   const isSame = from === known.from && until === known.until;
@@ -61,7 +64,10 @@ const redated = <T extends Item>(known: T, later: T): T => {
   return { ...withoutDates(known), ...datesOf(later) } as T;
 };
 
-/** A revocation holds from its instant, whenever it was entered. One that was on record at the time is never undone. */
+/**
+ * Applies a revocation from its own instant, regardless of when it was entered. A revocation already in the
+ * original version is never undone.
+ */
 const revoked = <T extends Term>(known: T, original: Term | undefined, later: Term): T => {
   const { revokedAt: _, ...rest } = known;
   const revokedAt = earliest(original?.revokedAt, later.revokedAt);
@@ -74,7 +80,7 @@ const follow = <T extends Item>(
   { isDated }: Version<T>,
 ): Tracked<T>[] => {
   const tracked = (entry: T): Tracked<T>[] => {
-    // An entry that had no instrument takes the dates of the one that it was filed under since.
+    // If an entry without an instrument was later linked to one, that instrument's dates apply to it.
     const instrument = entry.instrument ?? later.instrument;
     const filed = { ...revoked(entry, original, later), ...(instrument && { instrument }) };
     return [{ known: filed, latest: later, ...(original && { original }) }];
@@ -92,7 +98,7 @@ const advance = <T extends Item>(
 ): Tracked<T>[] => {
   const unmatched = new Set(version.items);
   const successors = new Map<Tracked<T>, T>();
-  // A removed entry must not take the successor of one that is still on record.
+  // Match current entries first, so that a removed entry cannot claim the successor of a current one.
   const rounds = [
     tracked.filter(({ removedIn }) => !removedIn),
     tracked.filter(({ removedIn }) => removedIn),
@@ -108,7 +114,8 @@ const advance = <T extends Item>(
     ...tracked.flatMap((entry) => {
       const later = successors.get(entry);
       if (later) return follow(entry, later, version);
-      // A removal has no date, so the entry still held. One that was added and removed since never did.
+      // Removals are undated, so a removed original entry still applies to the past instant. An entry that
+      // was added and removed later does not.
       return entry.original ? [{ removedIn: version, ...entry }] : [];
     }),
     ...[...unmatched].flatMap((item) => (version.isDated(item) ? [{ known: item, latest: item }] : [])),
@@ -128,7 +135,10 @@ const listAsKnown = <T extends Item>(
     )
     .map(({ known, removedIn }) => (removedIn ? whenRemoved(known, later.indexOf(removedIn)) : known));
 
-/** Every instrument that any version has, as first stored, with the dates of the last version that has it. */
+/**
+ * Returns every instrument from any version, with its content as first stored and its dates from the last
+ * version that lists it.
+ */
 const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrument[] =>
   [
     ...Map.groupBy(
@@ -142,7 +152,10 @@ const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrumen
     return { ...revoked(redated(first, last), original, last), ...(delegatedFrom && { delegatedFrom }) };
   });
 
-/** A version's people, each with the revocation that reaches it there, which may come from an entry added since. */
+/**
+ * Returns a version's representatives, each with its effective revocation, which may be inherited from an
+ * instrument or delegator added later.
+ */
 const withRevocations = (company: Company): Representative[] =>
   (company.people ?? []).map((entry) => revoked(entry, undefined, grantTermOf(company, entry)));
 
@@ -162,8 +175,8 @@ const outside = (
 };
 
 /**
- * A removed term can overlap one whose dates were moved since, which no mandate may. The earlier entry of the list keeps
- * the shared days, and entries that were stored at the time come first.
+ * Trims overlapping terms of the same grant, which can occur if a term's dates were moved over a removed one.
+ * The earlier entry in the list keeps the shared days; entries from the original version come first.
  */
 const withoutOverlaps = (
   company: Pick<Company, 'instruments'>,
@@ -198,7 +211,7 @@ export const companyAsKnown = (base: Company, since: readonly Company[]): Compan
         termOf(version, item).from !== undefined);
   const each = <T>(listOf: (version: Company) => readonly T[] | undefined): Version<T>[] =>
     later.map((version) => ({ items: listOf(version) ?? [], isDated: isDatedIn(version) }));
-  // An instrument that is extended after somebody was removed from it is not extended for them.
+  // Extending an instrument does not extend the term of a person who had already been removed from it.
   const asWhenRemoved = (entry: Representative, version: number): Representative => {
     const then = termOf({ instruments: instrumentsAsKnown(base, later.slice(0, version)) }, entry);
     if (canonicalJson(datesOf(then)) === canonicalJson(datesOf(termOf({ instruments }, entry)))) return entry;

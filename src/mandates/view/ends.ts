@@ -12,9 +12,9 @@ export const endKinds = ['term', 'instrument', 'rule', 'approval'] as const;
 export type End = {
   kind: (typeof endKinds)[number];
   index: number;
-  /** The first instant at which it no longer holds. */
+  /** The first instant at which the entry is no longer in force. */
   at: string;
-  /** The last day on which it holds. */
+  /** The last day on which the entry is in force. */
   day: string;
   isRevocation: boolean;
 };
@@ -22,7 +22,10 @@ export type End = {
 /** The last valid day of something that ends at this instant. */
 export const lastDayOf = (end: string): string => dayInBrazil(new Date(Date.parse(end) - 1));
 
-/** A sub-delegation also ends with the grant that it depends on. Revocations are not considered. */
+/**
+ * Returns a representative's last day in office, ignoring revocations. A sub-delegation ends no later than
+ * its parent grant.
+ */
 const lastDayInOffice = (company: Company, entry: Representative): string | undefined => {
   const chain = new Set<Representative>();
   for (let one: Representative | undefined = entry; one && !chain.has(one); one = grantOf(company, one).grant)
@@ -63,7 +66,10 @@ export const endsOf = (company: Company): End[] => {
   ].sort((one, other) => Date.parse(one.at) - Date.parse(other.at));
 };
 
-/** The beginnings of prohibitions and of clauses in words. Each ends what the other rules allowed until then. */
+/**
+ * Returns the start of each prohibition and free-text clause as an `End`, since it ends what other rules
+ * permitted until then.
+ */
 export const restrictionStartsOf = (company: Company): End[] =>
   (company.rules ?? []).flatMap((rule, index): End[] => {
     const { from } = termOf(company, rule);
@@ -72,7 +78,7 @@ export const restrictionStartsOf = (company: Company): End[] =>
     return [{ kind: 'rule', index, at, day: lastDayOf(at), isRevocation: false }];
   });
 
-/** What ends, in the record's own words.  */
+/** Returns the display name and role of the entry that ends. */
 export const subjectOf = (
   { people, instruments, rules, approvals, facts }: Company,
   { kind, index }: Pick<End, 'kind' | 'index'>,

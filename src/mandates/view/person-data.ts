@@ -5,7 +5,10 @@ import { listDocuments } from '../store/documents.ts';
 
 type Version = { tipo: string; chave: string; versao: number; conteudo: string; atual: boolean; desde: Date };
 
-/** What stored mandates hold on a person: the versions of their own record, their entries in companies, and their documents. */
+/**
+ * Returns the data that stored mandates contain about a person: their own record's versions, their entries in
+ * companies, and their documents.
+ */
 export const mandatesOfPerson = async (db: Db, cpf: string) => {
   const { rows } = await db.query<Version>(
     `SELECT tipo, chave, v.versao, conteudo, v.versao = m.versao AS atual, v.vigente_desde AS desde

@@ -19,14 +19,20 @@ export const momentOf = (now: Date, day: string | undefined, reading: Reading): 
 /** The records that say who signs for a company at a moment. */
 export type Records = {
   stored: Versioned;
-  /** `stored`, closed with its head office, and with a reservation for each person who is dead or lacks capacity. */
+  /**
+   * The effective record: `stored`, marked closed if its head office is, and with a reservation for each
+   * person who is dead or lacks capacity.
+   */
   own: Versioned;
   holdings: ReadonlyMap<string, Versioned>;
   /** One of the records was first stored after the moment. */
   isBeforeRecord: boolean;
 };
 
-/** Why a person's own record makes their grants uncertain, if it does. */
+/**
+ * Returns the reason that a person's grants are in doubt (death or incapacity), or undefined if there is
+ * none.
+ */
 export const doubtOf = (person: Person | undefined, at: Date): string | undefined => {
   if (!person) return undefined;
   if (person.deceased) return 'Consta falecimento no cadastro da pessoa.';
@@ -46,7 +52,10 @@ const withDoubts = async (db: Pool, record: Versioned, { at, isToday }: Moment):
   return { version: record.version, content: { ...record.content, people } };
 };
 
-/** A record and those of the companies that represent it, each with the reservations that people's own records give. */
+/**
+ * Loads a record's holdings, and adds a reservation in all of the records for each person who is dead or
+ * lacks capacity.
+ */
 export const withHoldingsAndDoubts = async (
   db: Pool,
   own: Versioned,

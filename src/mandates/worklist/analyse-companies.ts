@@ -19,15 +19,21 @@ export type AnalysisDeps = {
 /** A row of `mandate_work_items`. */
 type Item = { list: string; day: string; kind: string; ref: string; loses_quorum: boolean | null };
 
-/** A company's items, and the day from which they are incomplete, if there is one. */
+/** A company's work list items, and the day on which it must be analysed again, if any. */
 type Outlook = { items: Item[]; due: string | undefined };
 
 const batchSize = 200;
 
-/** An analysis looks further than the list, so that it holds for at least a month. */
+/**
+ * An analysis looks 30 days beyond the work list's range, so that its result stays valid for at least a
+ * month.
+ */
 const horizonDays = lookAheadDays + 30;
 
-/** Whether some act loses its quorum at an instant, or null if the analysis could not tell. */
+/**
+ * Returns a function that reports whether any act loses its quorum at an instant, or null if the analysis was
+ * inconclusive.
+ */
 const findLosses = async (
   { onFailure }: AnalysisDeps,
   { own, holdings }: Records,
@@ -60,7 +66,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   const decisive = all.filter((end) => isNear(end) && end.kind !== 'approval');
   const ends = [...new Set(decisive.map(({ at }) => at))];
   const loses = ends.length > 0 ? await findLosses(deps, records, { ends, now }) : () => false;
-  // What was revoked earlier today must not read as valid until tonight.
+  // Skip entries revoked earlier today, which would otherwise appear valid until the end of the day.
   const ahead = own.filter((end) => isNear(end) && new Date(end.at) > now);
   const lapses = ahead.map(({ day, kind, index, at }) => ({
     list: 'lapses',
@@ -79,7 +85,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   return { items: [...lapses, ...losses], due: isUnknown ? addDays(today, 2) : due };
 };
 
-// A locked row is being requested again, so its result is already outdated.
+// A locked row means that a new analysis is being requested, so the current result is stale and is skipped.
 const claimSql = `
   SELECT a.cnpj FROM mandate_analyses a JOIN unnest($1::text[], $2::uuid[]) AS r (cnpj, token)
     ON a.cnpj = r.cnpj COLLATE "C" AND a.token = r.token
@@ -120,8 +126,8 @@ const store = (db: Pool, analysed: readonly Analysed[]): Promise<number> =>
   });
 
 /**
- * Brings the work list up to date for the companies that changed, or whose next lapse comes into view by tomorrow.
- * Returns how many it analysed. It is safe to interrupt, and to run in several processes.
+ * Updates the work list for companies that changed, or whose next lapse enters the look-ahead window by
+ * tomorrow. Returns the number analysed. It is safe to interrupt, and to run in several processes.
  */
 export const analyseCompanies = async (
   deps: AnalysisDeps,

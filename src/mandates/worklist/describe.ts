@@ -9,7 +9,7 @@ import type { WorkItem } from './schema.ts';
 /** An item as it is stored. `cnpj` is empty for a change that is not about one company. */
 export type ItemRow = Pick<WorkItem, 'day' | 'kind' | 'ref' | 'losesQuorum'> & { cnpj: string };
 
-/** What each kind of item is called where nobody may be named. */
+/** A generic Portuguese label for each kind of item, for contexts that must not name people. */
 export const kindWords: Record<WorkItem['kind'], string> = {
   term: 'Mandato',
   instrument: 'Instrumento',
@@ -23,7 +23,7 @@ export const kindWords: Record<WorkItem['kind'], string> = {
   unconfirmed: 'Cadastro a confirmar após uma restauração',
 };
 
-/** The details of the items that are not entries of a record, by CNPJ and reference. */
+/** Reads descriptions of pending changes, documents and stored answers, keyed by CNPJ and reference. */
 const readDetails = async (db: Db, rows: readonly ItemRow[]): Promise<Map<string, string>> => {
   const ofKind = (wanted: WorkItem['kind']): ItemRow[] => rows.filter(({ kind }) => kind === wanted);
   const [changes, documents, answers] = [ofKind('change'), ofKind('document'), ofKind('kept_answer')];

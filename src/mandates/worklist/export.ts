@@ -8,7 +8,7 @@ export const listWords: Record<List, string> = {
   waiting: 'À espera de alguém',
 };
 
-/** Says why the lists may be incomplete. */
+/** Returns warnings that explain why the lists may be incomplete. */
 export const caveatsOf = ({ notAnalysed, unconfirmed }: WorkSummary): string[] => [
   ...(notAnalysed > 0 ? [`Lista incompleta. Empresas ainda não analisadas: ${notAnalysed}.`] : []),
   ...(unconfirmed > 0

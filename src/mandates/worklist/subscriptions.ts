@@ -15,7 +15,9 @@ import { afterWords, caveatsOf, listWords } from './export.ts';
 import { lists, type Subscription } from './schema.ts';
 import { readerOf, type WorkList, withWorkList } from './work-list.ts';
 
-/** A subscription must be renewed after this, so that it does not outlive its subscriber's job for long. */
+/**
+ * Days until a subscription must be renewed, so that it does not continue long after the subscriber has left.
+ */
 const lifetimeDays = 366;
 
 const linesPerList = 30;
@@ -71,7 +73,10 @@ export const unsubscribe = async (db: Db, { clientId, subject }: Principal): Pro
 type Rights = { scopes: string[]; areas: string[]; names: string[] };
 type Row = Subscription & { clientId: string; subject: string; rights: Rights };
 
-/** The message names no person. It names companies only if the issuer vouches that the address is the subscriber's. */
+/**
+ * Builds the weekly e-mail. It never names people, and names companies only if the address is the one in the
+ * subscriber's token.
+ */
 const messageOf = async (
   workList: WorkList,
   { email, days, until, rights }: Row,
@@ -110,8 +115,8 @@ const messageOf = async (
 export type DigestDeps = { db: Pool; clock: () => Date; jobs: Pick<Jobs, 'enqueue'>; publicUrl: string };
 
 /**
- * Plans this week's message for each subscriber who has not had it, and returns how many. Missed weeks give one
- * message. A subscriber whose rights are withdrawn gets none.
+ * Queues this week's e-mail for each subscriber who has not received it, and returns the count. Several
+ * missed weeks produce one e-mail. Subscribers whose rights were withdrawn are skipped.
  */
 export const planWeeklyMail = async ({ db, clock, jobs, publicUrl }: DigestDeps): Promise<number> => {
   const now = clock();

@@ -10,7 +10,10 @@ import { withRepresented } from '../store/history.ts';
 import { describeItems, type ItemRow } from './describe.ts';
 import { type List, lists, type WorkItem, type WorkSummary } from './schema.ts';
 
-/** What a reader may see besides the companies, which all staff see. Null means all areas. */
+/**
+ * The changes and orders that a reader may see; all staff see all companies. A null area list means all
+ * areas.
+ */
 export type Reader = { changeAreas: string[] | null; approvesOutside: boolean; orderAreas: string[] | null };
 
 export const operator: Reader = { changeAreas: null, approvesOutside: true, orderAreas: null };
@@ -24,8 +27,9 @@ export const readerOf = (principal: Principal): Reader => ({
 const localDay = (instant: string): string => `(${instant} AT TIME ZONE 'America/Sao_Paulo')::date`;
 
 /**
- * The items of a list, with the parameters of `parametersOf`. A page is repeated inside as `paging`, because the planner
- * would otherwise sort every stored item instead of walking the primary key.
+ * SQL for the items of a list, with the parameters from `parametersOf`. The `paging` clause is repeated in
+ * the inner query, because the planner would otherwise sort every stored item instead of scanning the primary
+ * key.
  */
 const itemsSql = (paging = ''): string => `
   (SELECT list, day, cnpj, kind, ref, loses_quorum FROM mandate_work_items i

@@ -64,7 +64,10 @@ const chargesOf = (
   });
 };
 
-/** Stores the charges that the order does not have yet. One grant may serve the borrower and a guarantor; it is charged once. */
+/**
+ * Inserts the limit charges that the order does not have yet. A grant used for both the borrower and a
+ * guarantor is charged once.
+ */
 const insertCharges = async (
   tx: Tx,
   { orderKey, request, terms }: OpenOrder,
@@ -122,16 +125,17 @@ export type SignedAct = {
   person: string;
   reading: Decided;
   facts: PartyFacts;
-  /** An instant of the period whose limits the signature was checked against. */
+  /** An instant within the limit period that the signature was checked against. */
   at: Date;
-  /** Whether the order's latest decision asks the signer. */
+  /** Whether the order's latest decision lists this person as a signer. */
   isAsked: boolean;
 };
 
 /**
- * Charges the grants that the signatures were made under, which the latest decision may no longer have. A limit that is
- * entered later finds only the people whom that decision asks, so other signers are charged even without a limit.
- * @returns who stays charged: the signers, the companies that they signed for, and the delegators of both
+ * Charges the limits of the grants used by the signatures, even if the latest decision no longer has those
+ * grants. Signers missing from that decision are charged even without a limit, because a limit entered later
+ * would not find them otherwise.
+ * @returns the ids that stay charged: the signers, the companies they signed for, and the delegators of both
  */
 export const chargeSigners = async (
   tx: Tx,
@@ -167,9 +171,9 @@ export const peopleOverLimit = ({ parties }: OrderDecision): string[] => {
 };
 
 /**
- * Releases what an order uses of limits, except those of the people in `kept`. An order on hold that waits for one of
- * those limits may fit now, so its requester counts as changed. Participants are released too: an order that was decided
- * before a limit was entered uses it without a row.
+ * Releases an order's limit usage, except for the people in `kept`, and queues a recheck of orders on hold
+ * for those limits. Participants without a usage row count as released too, since an order decided before a
+ * limit was entered consumes it without a row.
  */
 export const releaseLimits = async (
   tx: Tx,

@@ -46,7 +46,10 @@ const hasCeiling = ({ rules, people, groups }: QuorumInput): boolean =>
   rules.some(({ band }) => band) ||
   namesIn([people, groups], ['kind']).some((kind) => kind === 'value_limit' || kind === 'period_limit');
 
-/** The engine lets an act without an amount pass every limit. An act that always has one has an open amount instead. */
+/**
+ * Marks a missing amount as open if the act normally has one, because the engine lets an act without an
+ * amount pass every limit.
+ */
 export const withMissingAmountOpen = (input: QuorumInput, order: Order, party: OrderParty): QuorumInput => {
   const isWorthMoney =
     order.terms.hasAmount || hasAmount({ key: input.act.power }) || givesGuarantee(order, party);

@@ -34,7 +34,7 @@ export type Signer = Pick<
 /** `client` is the key under which the engine schedules the work. */
 export type AuthorityQuestion = AskedAct & { signers: readonly Signer[]; receivedAt: Date; client: string };
 
-/** Why a signature stands for no person, or null if it does. */
+/** Returns why a signature cannot be attributed to a person, or null if it can. */
 export const exclusionOf = ({ status, holder, cpf }: Signer) => {
   if (holder === 'company') return 'company_certificate';
   if (holder === 'seal') return 'seal';
@@ -42,7 +42,9 @@ export const exclusionOf = ({ status, holder, cpf }: Signer) => {
   return cpf === null ? 'no_cpf' : null;
 };
 
-/** Mandates that tell more platforms and products apart are left to an order. */
+/**
+ * Maximum number of platform and product combinations to evaluate. Above it the authority is undetermined.
+ */
 const maxSettings = 24;
 
 type Timed = { index: number; person: string; at: Date };
@@ -51,7 +53,7 @@ type Judging = {
   decide: Decide;
   idOf: PersonIds;
   question: AuthorityQuestion;
-  /** The powers at each instant that is judged, by its milliseconds. */
+  /** The powers at each evaluated instant, keyed by epoch milliseconds. */
   known: ReadonlyMap<number, KnownPowers>;
 };
 
@@ -106,7 +108,10 @@ const judge = async (
   return { authority: 'insufficient', standings, completions };
 };
 
-/** `stated` is `signedAt`. `proven` is the timestamp, or else the receipt. `earliest` prefers an earlier claim to a timestamp. */
+/**
+ * How to date a signature. `stated` uses `signedAt`; `proven` uses the timestamp, or else the time of
+ * receipt; `earliest` uses the claimed time if it precedes the timestamp.
+ */
 type Dating = 'stated' | 'proven' | 'earliest';
 
 /** When a signature is taken to have been made; never after its receipt. */
@@ -116,7 +121,10 @@ const instantOf = ({ signedAt, claimedAt, timeSource }: Signer, receivedAt: Date
   return new Date(Math.min(Date.parse(at), receivedAt.getTime()));
 };
 
-/** Judges the signatures under every reading of what is unknown. The result stands only if all agree. */
+/**
+ * Evaluates the signatures for every possible platform, product and signing time. The authority is
+ * undetermined unless all results agree.
+ */
 const judgeAll = async (judging: Judging): Promise<Outcome & { doubt: Doubt | null }> => {
   const { signers, receivedAt } = judging.question;
   const timed = (dating: Dating, statuses: readonly Signer['status'][] = ['valid']): Timed[] =>
@@ -146,10 +154,10 @@ const judgeAll = async (judging: Judging): Promise<Outcome & { doubt: Doubt | nu
   ]);
   if (outcome.authority === 'insufficient')
     alternatives.push(['indeterminate_signature', timed('stated', ['valid', 'indeterminate']), usual]);
-  // A timestamp shows that a signature is no later; it may still be from before the signer had the power.
+  // A timestamp is only an upper bound: the signature may still predate the signer's power.
   if (outcome.authority === 'sufficient' && signers.some(({ claimedAt }) => claimedAt))
     for (const setting of settings) alternatives.push(['claimed_time', timed('earliest'), setting]);
-  // The first one is `outcome` itself.
+  // Skip the first alternative, which was already evaluated as `outcome`.
   for (const [doubt, signatures, setting] of alternatives.slice(1)) {
     const other = await judge(judging, signatures, setting);
     if (other.authority === outcome.authority) continue;

@@ -16,10 +16,10 @@ export type AskedAct = { company: string; power: string; amountCents: number };
 /** A platform and product on which the act may have been signed. A PDF names neither. */
 export type Setting = { platform: string; product: string | null };
 
-/** Not a valid key, so it stands for every platform that no clause names. */
+/** A placeholder for every platform that no clause names. It cannot collide with a valid key. */
 const otherPlatform = '(other)';
 
-/** Every setting that the mandates tell apart. */
+/** Returns every combination of platform and product that the mandates distinguish. */
 export const settingsOf = (known: readonly KnownPowers[]): Setting[] => {
   const named = (key: string): string[] =>
     namesIn(
@@ -45,7 +45,10 @@ const withUnknownUse = <Holder extends Limitable>(holder: Holder): Holder => {
     : holder;
 };
 
-/** Acts signed outside orders are not on record, so nobody knows how much of a limit per period was left. */
+/**
+ * Marks every holder of a period limit as uncertain. Acts signed outside orders are not recorded, so the
+ * remaining limit is unknown.
+ */
 export const withPeriodLimitsInDoubt = (powers: CompanyPowers): CompanyPowers => ({
   ...powers,
   representatives: powers.representatives.map(withUnknownUse),

@@ -18,7 +18,7 @@ export const doubtWords = {
 } as const;
 export type Doubt = keyof typeof doubtWords;
 
-/** What a signature contributes. */
+/** Descriptions of whether a signature counts towards authority, and why not. */
 export const standingWords = {
   counts: 'counts',
   repeated: 'the same person again; a person counts once',

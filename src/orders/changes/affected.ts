@@ -23,7 +23,10 @@ const takingPartSql = `
   WHERE ${isUndecidedSql} AND left(g->>'document', 8) IN (SELECT left(d, 8) FROM unnest($1::text[]) d)
     AND EXISTS (SELECT FROM unnest($1::text[]) d WHERE ${isOrBranchOfSql("(g->>'document')", 'd')})`;
 
-/** Signed orders can only be flagged, so they come after every open one. */
+/**
+ * SQL that marks orders for a recheck. Signed orders are queued after all open ones, since a recheck can only
+ * flag them.
+ */
 const markSql = (orders: string): string => `
   INSERT INTO reconferencias (envelope_id, mudou, posicao)
   SELECT envelope_id, true, row_number() OVER (PARTITION BY area_id, desfecho_assinatura ORDER BY envelope_id DESC)

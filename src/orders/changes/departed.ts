@@ -11,8 +11,8 @@ const partiesSql = `
   GROUP BY t.parte, t.documento, e.poder`;
 
 /**
- * Leaves out the people whom a stored mandate has revoked or removed since it refused an order. Such an order is never
- * decided again, so its own list of people does not follow changes.
+ * Filters out people whom a stored mandate has revoked or removed since the order was refused. A refused
+ * order is never decided again, so its own participant list can be stale.
  */
 export const withoutDeparted = async (
   db: Pool,

@@ -24,9 +24,9 @@ const claimSql = `
     (SELECT decidido_em IS NOT NULL FROM envelopes e WHERE e.envelope_id = r.envelope_id) AS "isDecided"`;
 
 /**
- * An order without a decision is left to assembly, which ignores evidence from before the mark. An attempt that began
- * before the change can still write its result and void the next one, so a waiting order is retried twice. The mark of
- * any other order stays until it is decided.
+ * Handles a change that affects an undecided order. Assembly decides it, ignoring evidence older than the
+ * recheck mark. A waiting order is retried twice, because an attempt that began before the change can still
+ * write its result and invalidate the first retry. Any other order keeps its mark until it is decided.
  */
 const followUndecided = ({ db, jobs, clock }: FollowDeps, orderKey: string): Promise<void> =>
   transaction(db, async (tx) => {
@@ -61,7 +61,7 @@ const follow = async (deps: FollowDeps, { orderKey, isDecided }: Claimed): Promi
 };
 
 /**
- * One round: finds the orders of new changes, and checks some of the orders that are due.
+ * Runs one round: marks the orders affected by new changes, and rechecks a batch of due orders.
  * @returns whether more work may be waiting
  */
 export const followChanges = async (deps: FollowDeps): Promise<boolean> => {
@@ -76,7 +76,10 @@ export const followChanges = async (deps: FollowDeps): Promise<boolean> => {
   return hasMoreChanges || rows.length > 0;
 };
 
-/** Follows changes until `close`. It polls, because the command line and triggers record changes without the job system. */
+/**
+ * Processes changes until `close` is called. It polls, because the command line and triggers record changes
+ * without the job system.
+ */
 export const watchChanges = (deps: FollowDeps): { close: () => Promise<void> } => {
   const stopping = new AbortController();
   const { signal } = stopping;

@@ -34,7 +34,10 @@ const withdraw = async (order: OrderView): Promise<void> => {
 };
 const holdOf = async (order: OrderView) => (await desk.read(order)).signing?.hold?.reason ?? null;
 
-/** A company whose second order no longer asks A, because a limit was entered and the first one uses it. */
+/**
+ * Creates two orders and then gives A a limit. The first order uses it up, so A is no longer a signer of the
+ * second.
+ */
 const withSecondOverLimit = async (others: object[], rules: object[] = anyOne) => {
   const company = await desk.company([a, ...others], rules);
   const [first, second] = [await place(company), await place(company)];

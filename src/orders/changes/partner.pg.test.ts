@@ -17,7 +17,10 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { expireOverdue } from '../signing/close.ts';
 import type { OrderView } from '../view/view.ts';
 
-/** By company: each attorney's last day, or null while the service is down for it. Any one attorney signs. */
+/**
+ * The mock partner's data by CNPJ: each attorney's last day, or null to simulate an outage. Any one attorney
+ * can sign alone.
+ */
 const attorneys = new Map<string, Record<string, string | undefined> | null>();
 
 const service = createServer(async (request, response) => {

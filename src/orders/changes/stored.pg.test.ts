@@ -180,7 +180,7 @@ describe('open orders after a mandate change', () => {
     await skipPause(desk, order.orderKey);
     await desk.call('POST', `/v1/mandates/changes/${id}/approve`, { as, body: { digest } });
 
-    // At once, before a worker has seen the change.
+    // Send the reminder immediately, before a worker has processed the change.
     const { body: after } = await desk.post(order, 'remind');
     expect(combinationsOf(after)).toEqual(['A + B']);
     const reminded = (await notified(desk, order.orderKey, 'signature_requested', 5)).slice(3);

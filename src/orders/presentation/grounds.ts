@@ -123,7 +123,10 @@ const groundOf = (
   return [{ company: cnpj, version, approver: stored?.approver ?? null, text, citations }];
 };
 
-/** Returns the records, instruments and clauses on which the powers of a party's signers rested at its decision. */
+/**
+ * Returns the records, instruments and clauses that gave a party's signers their powers at the time of the
+ * decision.
+ */
 export const groundsOf = (
   party: Party,
   mandates: readonly MandateProvenance[],

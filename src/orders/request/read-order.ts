@@ -3,7 +3,7 @@ import { type FieldViolation, maxViolations, Problem } from '../../platform/http
 import { checkDeclaredSigning } from './declared-signing.ts';
 import { type PartialRequest, parseOrderRequest } from './request.ts';
 
-/** A body's valid fields, and what is wrong with the others and with its declared rules. */
+/** The valid fields of a request body, with the violations in its other fields and in its declared rules. */
 export type ReadOrder = {
   request: PartialRequest;
   violations: FieldViolation[];
@@ -28,7 +28,10 @@ export const readOrder = async (body: unknown): Promise<ReadOrder> => {
   };
 };
 
-/** An error loses its class on the way out of a thread, so a refusal is returned as data. */
+/**
+ * The worker thread's result. A validation error is returned as data, because errors lose their class between
+ * threads.
+ */
 export type ThreadResult =
   | { json: string; read: ReadOrder }
   | { refusal: Pick<Problem, 'type' | 'message' | 'violations'> };

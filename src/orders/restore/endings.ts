@@ -18,7 +18,7 @@ export const endedEntry = z.object({
 });
 export type Ended = z.output<typeof endedEntry>;
 
-/** The state that an entry records, in the API's words. */
+/** Returns the API signing state for a journal entry. */
 export const stateOf = ({ event }: Ended): string => (event === 'not_signed' ? 'withdrawn' : event);
 
 export type ReplayDeps = CloseDeps & { readonly idOf: PersonIds };
@@ -70,8 +70,9 @@ const endingOf = async (tx: Tx, ended: Ended): Promise<Ending> => {
 };
 
 /**
- * Ends an order again, with its message. One that the restored database has not decided is cancelled, or it would be
- * decided and offered for signing again. Returns the state that the order has now; undefined if it does not exist.
+ * Reapplies an order's ending and sends its message. An order that is undecided in the restored database is
+ * cancelled, so that it is not offered for signing again. Returns the order's resulting state, or undefined
+ * if it does not exist.
  */
 export const endAgain = (deps: ReplayDeps, ended: Ended): Promise<string | undefined> =>
   transaction(deps.db, async (tx) => {

@@ -17,12 +17,12 @@ const lostText = (ended: Ended | undefined, usesLimits: boolean): string => {
 };
 
 /**
- * Reapplies the endings of orders and their uses of limits, and lists those with the orders, files and signatures
- * that are gone. Idempotent. Erasures must be reapplied afterwards.
+ * Reapplies order endings and limit usage from the journal. Returns the reapplied endings, and the orders,
+ * files and signatures that were lost. Idempotent. Erasures must be reapplied afterwards.
  */
 export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<Undone[]> => {
   const undone: Undone[] = [];
-  // The first ending is the real one. A later one is an earlier reconciliation's, or was made before it.
+  // Keep each order's first ending. Any later one was written by, or before, a previous reconciliation.
   const endings = new Map(
     entriesOf(backlog, 'desk.ended', endedEntry)
       .toReversed()

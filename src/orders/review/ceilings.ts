@@ -39,7 +39,10 @@ const ceilingSchema = z
 
 const exampleId = 'rev_01KAPZ3V9W7H2M5T8QXR4C6DNE';
 
-/** The second person's approval of a kept answer's ceiling that is above the reviewed amount. */
+/**
+ * Registers the routes by which a second person approves a stored answer's ceiling that exceeds the reviewed
+ * amount.
+ */
 export const addCeilingRoutes = (app: App, { db, clock }: Pick<OrdersDeps, 'db' | 'clock'>): void => {
   app.get(
     '/v1/reviews/ceilings',

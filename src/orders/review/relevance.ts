@@ -5,7 +5,10 @@ type Statuses = readonly PersonStatus[];
 
 const possible: Statuses = ['eligible', 'uncertain'];
 
-/** A company that only lacks signers is not ruled out: that depends on the answers about them. */
+/**
+ * Whether a person has one of the statuses. A company that only lacks signers counts as uncertain, since
+ * review answers about them may change that.
+ */
 const hasStatus = ({ people }: QuorumOutput, person: string, statuses: Statuses): boolean => {
   const { status = 'uncertain', reasons = [] } = people.find(({ id }) => id === person) ?? {};
   const lacksSigners = reasons.some(({ code }) => code.startsWith('company_'));
@@ -31,8 +34,8 @@ export const usableMembers =
     );
 
 /**
- * The alternatives of a rule that people with these statuses may satisfy. It errs towards keeping one: it checks
- * each requirement alone, and only for its number of heads.
+ * Returns the alternatives of a rule that people with these statuses may satisfy. It over-approximates: each
+ * requirement is checked separately, and only by head count.
  */
 export const liveAlternatives = (
   { alternatives = [] }: Rule,
@@ -57,9 +60,9 @@ export const liveAlternatives = (
   );
 };
 
-/** Tells whether an answer can change who may sign for a party. */
+/** Predicates for whether the answer to a review question can change who may sign for a party. */
 export type Relevance = {
-  /** A reservation of a person or, with `group`, of that membership. */
+  /** Whether a person's reservation is relevant or, if `group` is given, a reservation on that membership. */
   reservation: (person: string, group?: string) => boolean;
   term: (person: string, group: string) => boolean;
   fact: (fact: string) => boolean;
@@ -79,7 +82,7 @@ export const relevanceOf = (input: QuorumInput, output: QuorumOutput): Relevance
     people.add(person);
     seats.set(`${group} ${person}`, { group, person });
   };
-  // A reviewer may read anybody into a clause.
+  // A reviewer may interpret a free-text clause as naming anyone.
   const anybody = (): Alternative[] => [
     {
       id: '',
@@ -87,7 +90,8 @@ export const relevanceOf = (input: QuorumInput, output: QuorumOutput): Relevance
       requires: input.groups.map(({ id }) => ({ group: id, min: 'all' })),
     },
   ];
-  // The party itself comes first. Each company that can take a seat joins the set, and brings its own rules.
+  // Start with the party itself (`undefined`). Each company that can fill a seat is added during the loop, so
+  // its rules are visited too.
   for (const party of people)
     for (const rule of applicable.filter((one) => one.for === party)) {
       rules.add(rule.id);

@@ -19,7 +19,9 @@ export const checkPdfUpload = (name: string, body: unknown): DocumentFacts & { b
   return checkDocument(name, body);
 };
 
-/** A contract that is named once signing has begun could be chosen to fit the signatures. */
+/**
+ * Throws if signing has begun, since a contract attached afterwards could be chosen to match the signatures.
+ */
 const assertUnsigned = async (tx: Tx, order: SigningRow): Promise<void> => {
   if (order.isDecided) assertAwaiting(order);
   if (order.hasSignatures || (await readVerdicts(tx, order.orderKey)).length > 0)
@@ -29,7 +31,10 @@ const assertUnsigned = async (tx: Tx, order: SigningRow): Promise<void> => {
     );
 };
 
-/** Whether a person signed before an upload named the contract, which may then have been chosen to fit. */
+/**
+ * Whether a signature predates the upload that set the order's contract. If so, the contract may have been
+ * chosen to match it.
+ */
 export const predatesNaming = ({ signatures }: PdfVerdict, timeline: OrderView['timeline']): boolean => {
   const naming = timeline.find(({ type, detail }) => type === 'contract_attached' && detail.named === true);
   if (!naming) return false;
@@ -41,8 +46,8 @@ export const predatesNaming = ({ signatures }: PdfVerdict, timeline: OrderView['
 };
 
 /**
- * Stores the file of an order's contract. If the order names no contract yet, this file becomes it for good.
- * Sending the same file again changes nothing.
+ * Stores the file of an order's contract. If the order has no contract yet, this file becomes its contract
+ * permanently. Idempotent.
  * @throws Problem `validation-failed`; `conflict` if the order names another file, or signing has begun
  */
 export const attachContract = async (

@@ -2,7 +2,7 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { CheckedSignature } from '../../platform/signed-pdf/contract.ts';
 import { readSignatureUses, type SignatureUse } from './store.ts';
 
-/** The uses, by other orders, of those signatures that this order does not have yet. */
+/** Returns other orders' uses of the given signatures, excluding signatures that this order already has. */
 export const usesElsewhere = async (
   db: Db,
   orderKey: string,

@@ -13,12 +13,15 @@ import type { SigningRow } from '../signing/state.ts';
 import { signingTimeOf } from './standings.ts';
 import { readRevocations, readVerdicts, writeVerdict } from './store.ts';
 
-/** Today's verdicts on an order's stored PDFs, by their SHA-256. */
+/** Fresh verification results for an order's stored PDFs, keyed by SHA-256. */
 export type Rechecks = ReadonlyMap<string, PdfVerdict>;
 
 const isValid = ({ status }: CheckedSignature): boolean => status === 'valid';
 
-/** Revoked, or its authority was removed from the trust store. An expired authority may leave the store routinely. */
+/**
+ * Whether a certificate was revoked, or became untrusted before it expired. Expired certificates are
+ * excluded, since expired authorities are routinely removed from the trust store.
+ */
 const isWithdrawn = ({ code, revokedAt, certificate }: CheckedSignature, now: Date): boolean =>
   revokedAt !== undefined || (code === 'untrusted' && Date.parse(certificate?.expiresAt ?? '') > +now);
 
@@ -40,7 +43,10 @@ export const withKnownRevocations = async (db: Db, check: PdfVerdict): Promise<P
   return isSame ? check : { ...check, ...overall(signatures), signatures };
 };
 
-/** Checks the stored PDFs of an open order again, since a CRL may have been published. Not for a transaction. */
+/**
+ * Verifies the stored PDFs of an open order again, since a new CRL may have been published. Do not call it
+ * inside a transaction.
+ */
 export const recheckStored = async (
   { db, store, checkPdf }: PaperDeps & { checkPdf: PdfChecker },
   { orderKey, state }: SigningRow,
@@ -58,8 +64,9 @@ export const recheckStored = async (
 };
 
 /**
- * Takes the signatures whose certificates turned out to be revoked or no longer trusted from a locked, open order, and
- * corrects their verdicts. An expired certificate changes nothing. Returns whether the order's signatures must be checked.
+ * Removes from a locked, open order the signatures whose certificates are now revoked or untrusted, and
+ * updates the stored verdicts. Expiry alone changes nothing. Returns whether the order's signatures must be
+ * checked again.
  */
 export const dropRevoked = async (
   tx: Tx,
@@ -91,7 +98,8 @@ export const dropRevoked = async (
     isChanged = true;
   }
   if (!isChanged) return false;
-  // The check stores nothing for an order that has no signature left.
+  // Clear the stored result here, because the signature check writes nothing for an order with no signatures
+  // left.
   await tx.query('UPDATE partes SET conferencia = NULL WHERE envelope_id = $1', [orderKey]);
   await scheduleSignatureCheck(tx, orderKey);
   return true;

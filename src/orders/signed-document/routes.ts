@@ -19,7 +19,7 @@ import {
 const operation = operationsOf('orders');
 const problems = ['conflict', 'order-archived', 'too-much-work', 'unavailable'] as const;
 
-/** An order's files show CPFs and the contract's text, so only staff of its area reach them. */
+/** Loads an order for staff of its area only, because its files contain CPFs and the contract's text. */
 const open = async (deps: SignedDocumentDeps, request: FastifyRequest, orderKey: string) => {
   const reader = readerOf(deps, request);
   requireStaff(reader.principal);

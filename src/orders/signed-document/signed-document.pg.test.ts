@@ -20,7 +20,7 @@ const [anaCpf, biaCpf] = [cpfNumber(1), cpfNumber(2)];
 const [ana, bia] = [authority.person('ANA REIS', anaCpf), authority.person('BIA LUZ', biaCpf)];
 let contract: Buffer;
 let named: { sha256: string; length: number };
-// A signature counts by itself only once, so tests share no contract.
+// Each test gets its own contract, because a signature that is reused in another order needs a confirmation.
 beforeEach(({ task }) => {
   contract = contractPdf([`CONTRATO ${task.id}`]);
   named = { sha256: hash('sha256', contract), length: contract.length };
@@ -313,7 +313,7 @@ describe('a check without an order', () => {
 
 describe('a change of the trust store', () => {
   let minutes = 0;
-  /** Replaces the store, and lets the minute pass for which the API keeps it. */
+  /** Replaces the trust store, and advances the clock past the API's one-minute cache. */
   const replaceTrust = async (text: string): Promise<void> => {
     await writeFile(trust, text);
     const [now, shift] = [Performance.prototype.now.bind(performance), ++minutes * 61_000];

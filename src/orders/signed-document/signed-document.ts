@@ -118,9 +118,10 @@ export const receiveSignedDocument = async (
 };
 
 /**
- * Records a person's word that a stored PDF is the order's contract, and reports its signatures with the verdict
- * and the time of its receipt. Idempotent.
- * @throws Problem `forbidden` for a system; `second-person-required` for the order's creator; `not-found`; `conflict`
+ * Records a person's confirmation that a stored PDF is the order's contract, and reports its signatures using
+ * the stored verdict and time of receipt. Idempotent.
+ * @throws Problem `forbidden` for a system; `second-person-required` for the order's creator; `not-found`;
+ * `conflict`
  */
 export const confirmSignedDocument = async (
   deps: SignedDocumentDeps,

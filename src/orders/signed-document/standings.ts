@@ -7,11 +7,17 @@ import type { StoredVerdict } from './store.ts';
 /** The period in which an order can be signed. */
 export type SigningPeriod = { createdAt: Date; deadline: Date | null };
 
-/** The earliest time that a signature states: a later timestamp does not make it new. Without any, its receipt. */
+/**
+ * Returns the earliest time that a signature states, so that a later timestamp cannot make it appear newer.
+ * Falls back to the time of receipt.
+ */
 export const signingTimeOf = ({ signedAt, claimedAt }: Signer, receivedAt: Date): string =>
   new Date(claimedAt ?? signedAt ?? receivedAt).toISOString();
 
-/** If the signing time is only claimed: the time by which the signature is proven to have existed. */
+/**
+ * Returns the time by which a signature is proven to have existed, or undefined if a timestamp proves the
+ * signing time itself.
+ */
 export const provenTimeOf = (signer: Signer, receivedAt: Date): Date | undefined => {
   if (signer.timeSource !== 'timestamp') return receivedAt;
   return signer.claimedAt === undefined ? undefined : new Date(signer.signedAt ?? receivedAt);
@@ -32,7 +38,9 @@ export const omissionOf = (
   return proven && deadline && proven >= deadline ? 'after_deadline' : null;
 };
 
-/** The signatures of a PDF that an order takes if the file belongs to it. */
+/**
+ * Returns the signatures of a PDF that can be reported to the order, provided that the file is its contract.
+ */
 export const reportableOf = (
   { check, receivedAt }: Pick<StoredVerdict, 'check' | 'receivedAt'>,
   period: SigningPeriod,
@@ -42,7 +50,7 @@ export const reportableOf = (
 export const belongsToOrder = ({ matches, confirmedBy }: StoredVerdict): boolean =>
   matches || confirmedBy !== null;
 
-/** What each signature of a PDF contributes to the order now. */
+/** Returns, for each signature of a PDF, whether it currently counts for the order or why it does not. */
 export const standingsOf = (
   verdict: StoredVerdict,
   period: SigningPeriod,

@@ -30,7 +30,7 @@ export const readVerdict = async (
 ): Promise<StoredVerdict | undefined> =>
   (await readVerdicts(db, orderKey)).find((one) => one.sha256 === sha256);
 
-/** Stores a verdict. One that replaces another keeps the first time of receipt and any confirmation. */
+/** Inserts or updates a verdict. An update keeps the original time of receipt and any confirmation. */
 export const writeVerdict = async (
   tx: Tx,
   orderKey: string,

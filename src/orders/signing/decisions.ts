@@ -26,7 +26,7 @@ const withoutIncidentals = (key: string, value: unknown): unknown => {
   return key === 'id' && typeof value === 'string' ? value.replace(/v\d+-(aprovacao-\d+)$/, '$1') : value;
 };
 
-/** Whether a decision was made from other powers than the one that the order shows. */
+/** Whether a new decision's inputs differ from those of the order's stored decision. */
 export const isFromOtherData = async (
   db: Db,
   orderKey: string,
@@ -78,7 +78,7 @@ export const replaceDecision = async (deps: Deps, tx: Tx, redecision: Redecision
     orderKey,
   ]);
   await insertUses(tx, loaded.order, { facts, decision, at });
-  // People who are no longer asked stay charged: they may have signed already.
+  // Keep the charges of people who are no longer signers, since they may have signed already.
   if (charged.length > 0)
     await tx.query(
       `INSERT INTO usos_de_limite SELECT * FROM json_populate_recordset(NULL::usos_de_limite, $1) ON CONFLICT DO NOTHING`,
@@ -90,8 +90,8 @@ export const replaceDecision = async (deps: Deps, tx: Tx, redecision: Redecision
 };
 
 /**
- * Adds a decision without a quorum to the order's history, and returns its certified parties. The order keeps the decision
- * that it was offered for signing under.
+ * Adds a decision without a quorum to the order's history, and returns its certified parties. The order's
+ * current decision, under which it was offered for signing, is unchanged.
  */
 export const keepRefusal = async (
   deps: Deps,

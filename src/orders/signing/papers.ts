@@ -55,7 +55,7 @@ export const listPapers = async (db: Db, orderKey: string, { scansOnly = false }
 const findPaper = async (db: Db, orderKey: string, sha256: string): Promise<Paper | undefined> =>
   (await listPapers(db, orderKey)).find((paper) => paper.sha256 === sha256);
 
-/** A paper shows CPFs and handwriting, so only staff of the order's area reach it. */
+/** Loads an order for staff of its area only, because its papers contain CPFs and handwriting. */
 const openOrder = async (deps: PaperDeps, request: FastifyRequest, orderKey: string) => {
   const reader = readerOf(deps, request);
   requireStaff(reader.principal);
@@ -82,12 +82,16 @@ export const insertPaper = async (
   );
   if ((await listPapers(tx, orderKey)).length > maxPapers)
     throw new Problem('conflict', `The order already has ${maxPapers} papers, which is the limit.`);
-  // An earlier release does not know this table, and would act on the mark after a rollback.
+  // Cancel any pending deletion of the file. After a rollback, an earlier release would not see this table's
+  // reference and would delete it.
   await tx.query('DELETE FROM documentos_a_remover WHERE hash_sha256 = $1', [file.sha256]);
   return rowCount === 1;
 };
 
-/** Stores a paper of an order that awaits signatures or is signed. The same content again changes nothing. */
+/**
+ * Stores a paper for an order that awaits signatures or is signed. Uploading the same content again has no
+ * effect.
+ */
 const storePaper = async (
   deps: PaperDeps,
   { orderKey, author, requestId }: OpenedOrder,

@@ -54,7 +54,7 @@ const isNamed = (reading: Reading, person: string, path: readonly string[] = [])
   );
 };
 
-/** Whether only a clause that nobody has read could name the person. */
+/** Whether the person's power could come only from a free-text clause that has not been reviewed. */
 export const restsOnUnreadClause = (reading: Reading, person: string): boolean => {
   const rules = reading.input.rules.filter(({ coverage }) => coverage !== 'unknown');
   return (
@@ -74,7 +74,10 @@ export const powersOf = (reading: Reading, person: string): string[] | null =>
     ? groupsOf(reading, person)
     : null;
 
-/** Whether a date in the reading is why the person may not sign. Such a reading describes that instant, however late it came. */
+/**
+ * Whether a term or a dated prohibition is the reason that the person may not sign. Such a result is valid
+ * for the evaluated instant, even if the data arrived later.
+ */
 export const isExcludedByDate = (reading: Reading, person: string): boolean => {
   if (powersOf(reading, person) !== null) return false;
   const { input, output } = reading;

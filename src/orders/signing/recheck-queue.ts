@@ -33,7 +33,7 @@ export const finishRecheck = async (db: Db, { orderKey, markedAt }: Seen): Promi
   ]);
 };
 
-/** Keeps the recheck for later: its change was seen, but the source is down. */
+/** Postpones a recheck because the source is down, and records that its change has been seen. */
 export const retryRecheck = async (db: Db, { orderKey, markedAt }: Seen): Promise<void> => {
   await db.query(
     `INSERT INTO reconferencias (envelope_id) VALUES ($1)

@@ -53,7 +53,7 @@ const applySignatures = async (
   return check;
 };
 
-/** A signer who was erased from past versions is missing there, which contradicts nothing. */
+/** Whether a signer was erased from past mandate versions. Their absence there is not a contradiction. */
 const hasErasedSigner = ({ signatures }: Settling): boolean =>
   signatures.some(
     ({ document, rejection, facts: { earlier } }) =>
@@ -63,8 +63,9 @@ const hasErasedSigner = ({ signatures }: Settling): boolean =>
   );
 
 /**
- * A signed order stays signed. It is flagged while its signatures are insufficient by what is known now.
- * @returns whether the flag is set, or was until now
+ * Rechecks a signed order. It stays signed, but is flagged while current data shows its signatures to be
+ * insufficient.
+ * @returns whether the order is flagged now or was flagged before this check
  */
 export const settleSigned = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<boolean> => {
   const check = await checkSignatures(deps, tx, settling);
@@ -145,7 +146,7 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
     return isNew;
   }
   await releaseHold(tx, signing);
-  // People who have become signers are asked. A reminder and a notification job ask them themselves.
+  // Notify the new signers, unless the caller is a reminder or a notification job, which does that itself.
   if (isNew && signing.notifies && cause !== 'reminder' && cause !== 'notification')
     await deps.jobs.enqueue(tx, notificationQueue, { orderKey, requestId: actor.requestId });
   return isNew;

@@ -7,7 +7,7 @@ import type { Sources } from './sufficiency.ts';
 
 type Source = Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' | 'companies'>;
 
-/** `asOf` reads stored mandates at a past instant. It is absent if there are none. */
+/** `asOf` reads stored mandates at a past instant. It is absent if stored mandates are not in use. */
 export type HistoryDeps = { db: Db; partners: Source & { asOf?: (at: Date) => Source } };
 
 /** The current data of an order's source, and its earlier responses. */
@@ -38,7 +38,10 @@ const isUnchanged = ({ current, evidence }: SourceHistory): boolean => {
   );
 };
 
-/** For each question that a partner answered at the time: its responses around a signature, and its latest ones. */
+/**
+ * Returns, for each query that a partner served, its responses before and after a signature, its current
+ * response, and the last one that lists the signer.
+ */
 const responsesAround = (
   { current, evidence }: SourceHistory,
   at: Date,

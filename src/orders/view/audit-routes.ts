@@ -25,7 +25,7 @@ const words = storableText(200)
   .optional()
   .describe('A person, an action prefix, an order, its contract, or another resource.');
 
-/** Reading the trail is itself recorded, before anything is read. */
+/** Records an audit entry for a read of the audit trail. It is called before the read. */
 const recordReading = (
   { db, clock }: Deps,
   request: FastifyRequest,
@@ -41,7 +41,7 @@ const recordReading = (
     detail: { areas, from, to, ...(text === undefined ? {} : { query: maskText(text) }) },
   });
 
-/** An empty answer to a reversed period would say that nothing happened. */
+/** Rejects a reversed period, because an empty result would wrongly suggest that nothing happened. */
 const requireOrdered = ({ from, to }: Pick<AuditSearch, 'from' | 'to'>): void => {
   if (from > to)
     throw new Problem('validation-failed', 'The period ends before it begins.', {

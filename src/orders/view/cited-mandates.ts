@@ -14,7 +14,10 @@ export const citingEvidenceSql = `to_json(ARRAY(
   SELECT json_build_object('query', p.consulta, 'sha256', p.hash_sha256, 'citations', p.corpo::json->'citations')
   FROM evidencias p WHERE p.envelope_id = e.envelope_id AND ${isFromStoredPowersSql}))`;
 
-/** Returns the records that decided a party: those of the response that its certificate names. */
+/**
+ * Returns the mandate records behind a party's decision, taken from the powers response that its certificate
+ * names.
+ */
 export const readCitedMandates = (
   db: Db,
   { document, certificate, verdict }: StoredParty,
