@@ -60,7 +60,7 @@ const renewed = (n: number) => {
 };
 
 describe('a power of attorney', () => {
-  it('does not get a new monthly limit by being revoked and granted again', async () => {
+  it('revoking a power of attorney and granting it again does not reset its monthly limit', async () => {
     await desk.apply({ companies: [company(1)] });
     expect(combinationsOf(await desk.orderFor(cnpjNumber(1)))).toEqual(['Ana + Caio', 'Ana + Duda']);
     await desk.apply({ companies: [renewed(1)] });
@@ -70,11 +70,11 @@ describe('a power of attorney', () => {
     ]);
   });
 
-  it('settles which term an undated sub-delegation belongs to, so nothing is warned of', () => {
+  it("an undated sub-delegation raises no warning if its instrument identifies the delegator's term", () => {
     expect(companyWarnings(companySchema.parse(renewed(1)))).toEqual([]);
   });
 
-  it('is revoked with a preview that tells its holders from their co-signers', async () => {
+  it("the preview of a revocation distinguishes the instrument's holders from people who only lose a co-signer", async () => {
     await desk.apply({ companies: [company(2)] });
     const preview = async (record: object) => {
       const request = { as: await desk.own('mandates:write'), body: { records: { companies: [record] } } };
@@ -86,7 +86,7 @@ describe('a power of attorney', () => {
     expect((await preview({ ...company(2), rules: [] }))?.losesCosigner).toEqual([]);
   });
 
-  it('is exported with its file and revocation, and applied again unchanged', async () => {
+  it('a power of attorney is exported with its file and revocation, and applying the export changes nothing', async () => {
     const [source, out] = [join(desk.home, 'in.json'), join(desk.home, 'out.yaml')];
     await writeFile(join(desk.home, 'procuração.pdf'), pdfOf('exported'));
     const record = company(3, { document: 'procuração.pdf', revokedAt: '2026-03-10T14:30:00.250-03:00' });
@@ -108,7 +108,7 @@ describe('a power of attorney', () => {
     expect((await desk.mandates(['apply', out])).stdout).toContain('0 new, 0 changed, 1 unchanged');
   });
 
-  it('keeps its file past the retention period while it is on record, even if revoked', async () => {
+  it('the file of a power of attorney outlives the retention period while a record cites it, even after revocation', async () => {
     const cnpj = cnpjNumber(4);
     const upload = async (name: string): Promise<string> => {
       const path = `/v1/mandates/companies/${cnpj}/documents?name=${name}`;
@@ -138,7 +138,7 @@ describe('the notice of an order without a quorum', () => {
   const remind = async ({ orderKey }: OrderView) =>
     desk.call('POST', `/v1/orders/${orderKey}/remind`, { as: await desk.own(), body: {} });
 
-  it('reaches nobody who was revoked or removed, before or after the decision', async () => {
+  it('a no-quorum notice is not sent to people who were revoked or removed, before or after the decision', async () => {
     const before = person(1, 'Ana', 'diretor', { revokedAt: now() });
     await store(5, [before, limited(2, 'Bia'), limited(3, 'Caio'), limited(4, 'Duda')]);
     const order = await desk.orderFor(cnpjNumber(5));
@@ -151,7 +151,7 @@ describe('the notice of an order without a quorum', () => {
     expect(notifications.map(({ person: id }) => nameOf(id))).toEqual(['Duda']);
   });
 
-  it('is not offered if only revoked people could get it', async () => {
+  it('a reminder is not offered if all of its recipients are revoked', async () => {
     await store(6, [person(1, 'Ana', 'diretor', { revokedAt: now() })]);
     const order = await desk.orderFor(cnpjNumber(6));
     expect(order).toMatchObject({ verdict: 'no_quorum', remindable: false });
@@ -159,7 +159,7 @@ describe('the notice of an order without a quorum', () => {
   });
 });
 
-it("refuses a client's token on the routes for staff", async () => {
+it("staff-only routes reject a client's token", async () => {
   const scope = 'mandates:read mandates:write';
   const { token: as } = await mintToken({ issuer: desk.sandbox.issuer, client: cnpjNumber(1), scope });
   for (const path of ['areas', 'catalog', 'setup'])

@@ -51,7 +51,7 @@ const around = (content: Company, ...holdings: Company[]): string[] =>
   [justBefore, revokedAt].map((at) => signersAt(content, at, ...holdings));
 
 describe('a record with instruments', () => {
-  it('refuses a repeated id, an unknown reference and a cycle', () => {
+  it('validation rejects a duplicate instrument id, an unknown instrument reference and a delegation cycle', () => {
     const instruments = [
       paper('a', { delegatedFrom: 'a' }),
       paper('b', { delegatedFrom: 'x' }),
@@ -66,7 +66,7 @@ describe('a record with instruments', () => {
     ]);
   });
 
-  it('normalises an instant, and refuses one without an offset', () => {
+  it('`revokedAt` is normalised to UTC, and is rejected without a time zone offset', () => {
     const revokedOn = (given: string) => company([attorney('A', { revokedAt: given })]);
     expect(companySchema.parse(revokedOn('2026-06-15T14:00:00-03:00')).people?.[0]?.revokedAt).toBe(
       revokedAt,
@@ -75,13 +75,13 @@ describe('a record with instruments', () => {
       expect(issuesOf(revokedOn(given))).toEqual(['people.0.revokedAt']);
   });
 
-  it('warns of a substabelecimento that names no delegator', () => {
+  it('a substabelecimento that names no delegator raises a warning', () => {
     const instruments = [paper('s', { kind: 'substabelecimento' })];
     const warnings = companyWarnings(company([attorney('A', { instrument: 's' })], { instruments }));
     expect(warnings).toMatchObject([{ code: 'delegation_unlinked' }]);
   });
 
-  it("keeps an entry within its instrument's days, whatever afterTerm says", () => {
+  it("a representative can sign only within their instrument's dates, regardless of afterTerm", () => {
     const instruments = [paper('p', { from: '2026-01-01', until: '2026-06-14' })];
     const stays = { instrument: 'p', until: '2026-03-01', afterTerm: 'stays' } as const;
     const record = company([attorney('A', stays), attorney('B')], { instruments });
@@ -99,19 +99,19 @@ describe('a revocation', () => {
     ['a grant that stays in office', [attorney('A', { revokedAt, until: '2020-01-01', afterTerm: 'stays' })]],
     ['the grants of an instrument', [attorney('A', { instrument: 'p' })]],
     ['the grants of a delegated instrument', [attorney('A', { instrument: 's' })]],
-  ])('ends %s and its sub-delegations at the instant', (_, people) => {
+  ])('a revocation ends %s and its sub-delegations at the exact instant of revocation', (_, people) => {
     const record = company([...people, attorney('B'), attorney('S', { delegatedBy })], { instruments });
     expect(around(record)).toEqual(['A B S', 'B']);
   });
 
-  it("ends an instrument's rules and approvals", () => {
+  it('revoking an instrument ends its rules and approvals', () => {
     const rules = [{ power: '*', instrument: 'p', signers: [{ procurador: 1 }] }];
     expect(around(company([attorney('A')], { instruments, rules }))).toEqual(['A', 'no_quorum']);
     const content = { ...company([]), instruments, approvals: [{ fact: 'conselho', instrument: 's' }] };
     expect(mandateOf({ content, version: 1 }).approvals).toMatchObject([{ to: revokedAt }]);
   });
 
-  it('binds a mandatory person until their last role is revoked', () => {
+  it('a mandatory signer can sign until their last role is revoked', () => {
     const rules = [{ power: '*', signers: [{ mandatory: [cpfOf('A')] }] }];
     const roles = (more: Partial<Representative>) => [
       attorney('A', { revokedAt }),
@@ -121,7 +121,7 @@ describe('a revocation', () => {
     expect(around(company(roles({}), { rules }))).toEqual(['A', 'A']);
   });
 
-  it('reaches the companies that a holding represents', () => {
+  it('a revocation in a holding also applies to the companies that the holding represents', () => {
     const holding = company([attorney('A', { instrument: 'p' }), attorney('B')], {
       cnpj: cnpjNumber(2),
       instruments,
@@ -132,7 +132,7 @@ describe('a revocation', () => {
     ]);
   });
 
-  it('can come before the first day', () => {
+  it('a grant or rule that is revoked before its first day never takes effect', () => {
     const future = { from: '2027-01-01', instrument: 'p' };
     const rules = [
       { power: '*', template: 'procurador-com-alcada', with: { porAto: '10.00', porMes: '10.00' } },
@@ -148,7 +148,7 @@ describe('a revocation', () => {
     expect(signersAt(company(people, { instruments, rules }), '2027-06-01T12:00:00Z')).toBe('B');
   });
 
-  it('allows a new term from the same day, which revives no sub-delegation', () => {
+  it('a new term may start on the day of a revocation, and does not revive earlier sub-delegations', () => {
     const people = [
       attorney('A', { from: '2026-06-15', instrument: 'p' }),
       attorney('A', { from: '2026-06-15' }),
@@ -162,7 +162,7 @@ describe('a revocation', () => {
     ]);
   });
 
-  it("keeps a revoked partner's quotas in the capital, and counts a successor's once", () => {
+  it("a revoked partner's quotas stay in the capital, and are not counted twice when a successor takes them", () => {
     const rules = [{ power: '*', signers: [{ sócio: { weight: 'majority' as const } }] }];
     const partners = [person('A', 'sócio', { weight: 60, revokedAt }), person('B', 'sócio', { weight: 40 })];
     expect(signersAt(company(partners, { rules }), revokedAt)).toBe('no_quorum');
@@ -170,7 +170,7 @@ describe('a revocation', () => {
     expect(signersAt(company([...partners, successor], { rules }), revokedAt)).toBe('C');
   });
 
-  it('hands quotas over at the instant of the revocation, so that seller and buyer never add up', () => {
+  it("quotas transfer at the instant of the revocation, so the seller's and the buyer's are never added together", () => {
     const record = company(
       [
         person('A', 'sócio', { weight: 45, revokedAt }),
@@ -182,13 +182,13 @@ describe('a revocation', () => {
     expect([signersAt(record, justBefore), signersAt(record, revokedAt)]).toEqual(['B', 'B']);
   });
 
-  it('accepts a replacement that is revoked at the instant at which it begins', () => {
+  it('a replacement term may be revoked at the instant it begins', () => {
     const record = company([attorney('A', { revokedAt }), attorney('A', { from: '2026-06-15', revokedAt })]);
     expect([signersAt(record, justBefore), signersAt(record, revokedAt)]).toEqual(['A', 'no_quorum']);
   });
 });
 
-describe('a past instant as known now', () => {
+describe('companyAsKnown', () => {
   const B = attorney('B');
   const plain = company([attorney('A'), B]);
   const filed = (more: Partial<Instrument>) =>
@@ -202,21 +202,21 @@ describe('a past instant as known now', () => {
     ['whose entry was removed since', plain, revoked, company([B])],
     ['that was on record and was undone since', revoked, plain],
     ['of an instrument that was on record and was undone since', filed({ revokedAt }), filed({})],
-  ])('applies a revocation %s', (_, base, ...later) => {
+  ])('the view of a past instant applies a revocation %s', (_, base, ...later) => {
     expect(around(companyAsKnown(base, later))).toEqual(['A B', 'B']);
   });
 
-  it('ignores a revocation that was both entered and undone since', () => {
+  it('the view of a past instant ignores a revocation that was later entered and then undone', () => {
     expect(around(companyAsKnown(filed({}), [filed({ revokedAt }), filed({})]))).toEqual(['A B', 'A B']);
   });
 
-  it('keeps a new term beside the revoked one', () => {
+  it('the view of a past instant keeps both a revoked term and the new term that follows it', () => {
     const renewed = company([attorney('A', { revokedAt }), B, attorney('A', { from: '2026-06-17' })]);
     const known = companyAsKnown(plain, [renewed]);
     expect([revokedAt, '2026-06-18T00:00:00Z'].map((at) => signersAt(known, at))).toEqual(['B', 'A B']);
   });
 
-  it('dates an added entry by a new instrument, but not by an old one', () => {
+  it('an entry added later applies retroactively from the date of a new instrument, but not of an existing one', () => {
     const dated = filed({ from: '2020-01-01' });
     expect(signersAt(companyAsKnown(company([B]), [dated]), revokedAt)).toBe('A B');
     expect(signersAt(companyAsKnown({ ...dated, people: [B] }, [dated]), revokedAt)).toBe('B');
@@ -239,18 +239,18 @@ describe('a spreadsheet', () => {
     return [entries[0]?.value, notices.map(({ code }) => code)];
   };
 
-  it('neither revives nor drops a revoked term', async () => {
+  it('a spreadsheet import neither revives nor drops a revoked term', async () => {
     expect(await imported('A', '2026-01-01')).toEqual([stored, ['revoked']]);
     expect(await imported('B', '')).toEqual([{ ...stored, people: [A, attorney('B')] }, []]);
   });
 
-  it('adds a term that begins after the revocation, with a warning', async () => {
+  it('a spreadsheet import adds a term that begins after a revocation, with a warning', async () => {
     const people = [A, attorney('A', { from: '2026-07-01', upTo: '5.00' })];
     expect(await imported('A', '2026-07-01')).toEqual([{ ...stored, people }, ['revoked']]);
   });
 });
 
-describe('a past day after an instrument id is used again', () => {
+describe('companyAsKnown with a reused instrument id', () => {
   const first = company([attorney('A', { instrument: 'p' })], {
     instruments: [paper('p', { from: '2026-01-01', until: '2026-03-31' })],
   });
@@ -259,15 +259,15 @@ describe('a past day after an instrument id is used again', () => {
   const signers = (later: Company[]): string[] =>
     ['02', '05', '09'].map((month) => signersAt(companyAsKnown(first, later), `2026-${month}-15T12:00:00Z`));
 
-  it('keeps each attorney within the dates of their own document', () => {
+  it('attorneys who share a reused instrument id each keep the dates of their own instrument', () => {
     expect(signers([company([]), reused({ from: '2026-08-01' })])).toEqual(['A', 'no_quorum', 'B']);
   });
 
-  it('does not extend the term of an attorney who is replaced in the same version', () => {
+  it('reusing an instrument id does not extend the term of an attorney who is replaced in the same version', () => {
     expect(signers([reused({ until: '2027-12-31' })])).toEqual(['A', 'no_quorum', 'no_quorum']);
   });
 
-  it('applies the revocation of an instrument that is entered again', () => {
+  it('the revocation of an instrument that was removed and entered again applies to past days', () => {
     const restored = reused({
       from: '2026-01-01',
       until: '2026-03-31',

@@ -14,7 +14,7 @@ it.each([
   [1, { revokedAt: past }, /^Poderes revogados em /],
   [2, { until: past.slice(0, 10) }, /^Procuração vencida em /],
 ])(
-  'says why an attorney cannot sign if their rule ended with their instrument (%i)',
+  'an order explains why an attorney cannot sign if their rule ended with their instrument (case %i)',
   async (n, end, note) => {
     const limits = { procuradores: 'procurador', porAto: '500000.00', porMes: '900000.00' };
     const company = {
@@ -40,7 +40,7 @@ it.each([
   },
 );
 
-it("lists the companies that a person's death or incapacity reaches, also through a holding", async () => {
+it("a preview lists the companies affected by a person's death or incapacity, including through a holding", async () => {
   const person = { cpf: cpfNumber(3), name: 'Otávio' };
   const holding = { cnpj: cnpjNumber(3), name: 'Holding' };
   const rules = [{ power: '*', signers: [{ socio: 1 }] }];
@@ -73,7 +73,7 @@ describe('a company with a dead director', () => {
   };
   beforeAll(() => desk.apply({ companies: [company], people: [{ ...dead, deceased: true }] }));
 
-  it('shows the death, and that the other term ends the last way to a quorum', async () => {
+  it("the company view shows a director's death, and warns that the quorum is lost when the other director's term ends", async () => {
     const as = await desk.own('mandates:read');
     expect((await desk.call('GET', `/v1/mandates/companies/${cnpj}`, { as })).body).toMatchObject({
       states: { people: [{ state: 'in_force' }, { doubt: 'Consta falecimento no cadastro da pessoa.' }] },
@@ -81,7 +81,7 @@ describe('a company with a dead director', () => {
     });
   });
 
-  it('does not name him as a signer of a draft', async () => {
+  it('the signing preview of a draft does not list a dead director as a signer', async () => {
     const options = { as: await desk.own('mandates:write'), body: { company } };
     expect((await desk.call('POST', '/v1/mandates/changes/signing', options)).body).toMatchObject({
       mergedSigning: [{ outcome: 'needs_review', combinations: [] }],

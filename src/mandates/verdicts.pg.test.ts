@@ -78,7 +78,7 @@ const post = async (path: string, body: object, scope?: string) =>
   desk.call('POST', `/v1/orders${path}`, { body, as: await desk.own(scope) });
 
 describe('the verdict of a stored mandate', () => {
-  it.concurrent.for(cases)('%s', async ([, cnpj, order, expected], { expect }) => {
+  it.concurrent.for(cases)('stored mandate verdict: %s', async ([, cnpj, order, expected], { expect }) => {
     expect(await outcome(cnpj, order)).toBe(expected);
   });
 });
@@ -163,7 +163,7 @@ describe('order details from stored mandates', () => {
     });
   });
 
-  it('says that an approval was refused, and offers nobody', async () => {
+  it('an order reports a refused approval and suggests no signers', async () => {
     const alone = company(directors, [board], refusal);
     await desk.apply({ companies: companies.slice(-1) });
     for (const cnpj of [alone, refused]) {

@@ -13,7 +13,7 @@ test('real orders agree with the reference model on random mandates and historie
   expect((await disagreements(desk, seedsFrom(first, count))).join('\n')).toBe('');
 }, 600_000);
 
-test('each feature has an effect in at least four of those stories', () => {
+test('each mandate feature has an effect in at least four of the generated stories', () => {
   const drawn = Array.from({ length: count }, (_, n) => storyOf(first + n));
   const reached = drawn.flatMap(({ story }) => [...featuresOf(story)]);
   const storiesWith = (feature: string): number => reached.filter((one) => one === feature).length;

@@ -12,7 +12,7 @@ const row = (power: string | null, channel: string | null, who: string) => ({
 const merged = (...rows: ReturnType<typeof row>[]) =>
   mergeRows(rows).map(({ powers, channels, who }) => [powers, channels, who]);
 
-it('merges powers that say the same, and stops naming those that equal the rest', () => {
+it('merges powers with identical rows, and folds those that match the default row into it', () => {
   expect(
     merged(row('a', null, 'Ana'), row('b', null, 'Bia'), row('c', null, 'Ana'), row(null, null, 'Bia')),
   ).toEqual([
@@ -21,7 +21,7 @@ it('merges powers that say the same, and stops naming those that equal the rest'
   ]);
 });
 
-it('keeps powers apart that differ in one channel', () => {
+it('does not merge powers that differ in one channel', () => {
   const rows = [
     row('a', 'app', 'Ana'),
     row('a', null, 'Bia'),
@@ -35,7 +35,7 @@ it('keeps powers apart that differ in one channel', () => {
   ]);
 });
 
-it('joins acts without an amount to the range that says the same', () => {
+it('merges the row for acts without an amount into the amount range with the same signers', () => {
   const low = { ...row(null, null, 'Ana'), amount: { from: 0, upTo: 100 } };
   const high = { ...row(null, null, 'Bia'), amount: { from: 101, upTo: null } };
   expect(

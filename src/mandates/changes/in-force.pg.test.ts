@@ -119,7 +119,7 @@ describe('a change of an area', () => {
     [{ product: 'outro' }, true],
     [{ maxAmount: '999.00', evidenceRetentionDays: 4000, active: false, minGuarantors: 1 }, false],
     [{ name: 'Outro nome' }, false],
-  ])('classifies the area change %j as loosening: %s', async (edit, loosens) => {
+  ])('the area change %j is classified as loosening: %s', async (edit, loosens) => {
     await desk.apply({ areas: [area] });
     const change = await propose({ areas: [{ ...area, ...edit }] }, await person('ana', 'JUR01'));
     expect(change.records[0].parameters.map(({ name }) => name).sort()).toEqual(Object.keys(edit).sort());

@@ -21,7 +21,7 @@ const upload = (token: string, owner: string): Promise<Response> =>
   });
 
 describe('reading records other than companies', () => {
-  it('lists stored keys over the built-in ones, each with the version to base a change on', async () => {
+  it('the catalog lists stored keys in place of built-in ones, each with its current version', async () => {
     const renamed = { key: 'issue_credit_note', name: 'Emitir CCB' };
     await desk.apply({ powers: [renamed, { key: 'sell', name: 'Vender' }] });
     const { body } = await desk.call<{ powers: object[]; canNotify: boolean }>(
@@ -39,13 +39,13 @@ describe('reading records other than companies', () => {
     expect(body.canNotify).toBe(false);
   });
 
-  it('names a stored area before its first order', async () => {
+  it('the area list names a stored area that has no orders yet', async () => {
     expect((await desk.call('GET', '/v1/areas', { as })).body).toMatchObject({
       items: [{ areaId: 'JUR01', name: 'Jurídico' }],
     });
   });
 
-  it("returns a person's record with the documents that it cites", async () => {
+  it('a person lookup returns the record with the documents that it cites', async () => {
     const lookup = async () =>
       (await desk.call('POST', '/v1/mandates/people/lookup', { as, body: { cpf } })).body;
     expect(await lookup()).toEqual({ version: 0, record: null, documents: [] });
@@ -59,7 +59,7 @@ describe('reading records other than companies', () => {
     );
   });
 
-  it('does not serve a document that only a review cites', async () => {
+  it('the person document route does not serve a document that only a review cites', async () => {
     const review = {
       party: cpf,
       by: 'reviewer',
@@ -73,7 +73,7 @@ describe('reading records other than companies', () => {
     expect((await desk.call('GET', `/v1/mandates/people/documents/${sha256}`, { as })).status).toBe(404);
   });
 
-  it('refuses a token without the scope, an invalid CPF, and the setup to a single area', async () => {
+  it('the record routes reject a missing scope, an invalid CPF, and a single-area token that requests the setup status', async () => {
     const other = await desk.own('orders:read');
     expect((await desk.call('GET', '/v1/mandates/catalog', { as: other })).status).toBe(403);
     expect((await desk.call('POST', '/v1/mandates/people/lookup', { as: other, body: { cpf } })).status).toBe(

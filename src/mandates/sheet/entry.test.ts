@@ -10,7 +10,7 @@ const row = (values: object) => ({
 });
 const isNamed = (role: string): boolean => role === 'procurador';
 
-it('keeps the restrictions of the latest term in a renewal, unless a cell is empty', () => {
+it('a renewal inherits the restrictions of the latest term, unless an empty cell clears them', () => {
   const restrictions = { upTo: '1000.00', suspended: true, reservations: ['Só com o diretor'] };
   const base = renewalOf([{ ...stored, from: '2026-01-01', ...restrictions }, stored]);
   const renewal = row({ from: '2026-12-21' });
@@ -18,7 +18,7 @@ it('keeps the restrictions of the latest term in a renewal, unless a cell is emp
   expect(entryOf(row({ upTo: undefined }), base, isNamed)).not.toHaveProperty('upTo');
 });
 
-it('updates the stored role if a row spells it in another gender', () => {
+it('a row that spells a role in another grammatical gender updates the stored entry for that role', () => {
   const context = { name: 'a.csv', today: '2026-06-01' };
   const company = { cnpj: '11222333000181', name: 'Aurora', people: [stored] };
   const ended = row({ role: 'Procuradora', until: '2026-05-01' });
@@ -28,13 +28,13 @@ it('updates the stored role if a row spells it in another gender', () => {
   expect(entryOf(row({}), { ...stored, role: 'procuradora' }, isNamed).role).toBe('procurador');
 });
 
-it('ends afterTerm only if the last day is brought forward', () => {
+it('a row clears afterTerm only if it moves the last day earlier', () => {
   const staying: Representative = { ...stored, afterTerm: 'stays' };
   expect(entryOf(row({ until: '2026-05-01' }), staying, isNamed)).not.toHaveProperty('afterTerm');
   expect(entryOf(row({ until: stored.until }), staying, isNamed)).toEqual(staying);
 });
 
-it('does not drop one of several reservations for a cell that has another', () => {
+it("a reservation cell does not replace an entry's reservations if it has several", () => {
   const entry = entryOf(row({ reservations: ['b'] }), { ...stored, reservations: ['a', 'b'] }, isNamed);
   expect(entry.reservations).toEqual(['a', 'b']);
 });

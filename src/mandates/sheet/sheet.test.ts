@@ -31,7 +31,7 @@ const imported = async (people: object[], [titles, ...rows]: string[], replace =
 describe('a row for a person with several terms', () => {
   const upTo = '500.00';
 
-  it('updates the term in force, and keeps the stored order', async () => {
+  it('a row without dates updates the term in force, and the stored terms keep their order', async () => {
     expect(await imported([expired, future, current], ['alçada', '500'])).toEqual([
       expired,
       future,
@@ -39,24 +39,24 @@ describe('a row for a person with several terms', () => {
     ]);
   });
 
-  it('keeps the term in force with `replace`', async () => {
+  it('with `replace`, a row without dates keeps only the term in force', async () => {
     expect(await imported([expired, current], ['alçada', '500'], true)).toEqual([{ ...current, upTo }]);
   });
 
-  it('extends the term in force when it has only an end date', async () => {
+  it('a row with only an end date extends the term in force', async () => {
     expect(await imported([expired, current], ['até', '31/12/2095'])).toEqual([
       expired,
       { ...current, until: '2095-12-31' },
     ]);
   });
 
-  it('matches an extended term only if no regular term is in force', async () => {
+  it('a row matches an extended term only if no regular term is in force', async () => {
     const stays = { ...expired, afterTerm: 'stays' };
     expect(await imported([older, stays], ['alçada', '500'])).toEqual([older, { ...stays, upTo }]);
     expect(await imported([stays, current], ['alçada', '500'])).toEqual([stays, { ...current, upTo }]);
   });
 
-  it('updates the term that starts or ends on its date', async () => {
+  it('a row with a date updates the term that starts or ends on that date', async () => {
     expect(await imported([current, expired], ['desde,alçada', '01/01/2015,500'])).toEqual([
       current,
       { ...expired, upTo },
@@ -67,7 +67,7 @@ describe('a row for a person with several terms', () => {
     ]);
   });
 
-  it('matches the term that the other rows leave unmatched', async () => {
+  it('an ambiguous row matches the term that the other rows leave unmatched', async () => {
     const rows = ['desde,até', '13/02/2015,30/06/2020', '01/07/2020,31/12/2088'];
     expect(await imported([{ ...current, upTo }, expired], rows)).toEqual([
       { ...ana, from: '2020-07-01', until: '2088-12-31', upTo },
@@ -144,19 +144,22 @@ describe('spreadsheet layout', () => {
     ['Extra', 'cinquenta mil reais', 'ceiling'],
     ['Extra', 'Exonerado', 'restriction'],
     ['Extra', 'com outro diretor', 'restriction'],
-  ])('refuses the unknown column %j with the value %j', async (title, value, suggests) => {
-    const bytes = workbookWith([{ name: 'Dados', rows: [[...titles, title], row(0), row(1, value)] }]);
-    const shown = title || 'column 5';
-    await expect(read(bytes)).rejects.toMatchObject({
-      questions: [{ about: 'column', title: shown, suggests }],
-    });
-    expect(await read(bytes, { ignore: [shown] })).toMatchObject({
-      people: directors,
-      ignoredColumns: [shown],
-    });
-  });
+  ])(
+    'rejects a sheet whose unknown column %j with the value %j may hold a restriction',
+    async (title, value, suggests) => {
+      const bytes = workbookWith([{ name: 'Dados', rows: [[...titles, title], row(0), row(1, value)] }]);
+      const shown = title || 'column 5';
+      await expect(read(bytes)).rejects.toMatchObject({
+        questions: [{ about: 'column', title: shown, suggests }],
+      });
+      expect(await read(bytes, { ignore: [shown] })).toMatchObject({
+        people: directors,
+        ignoredColumns: [shown],
+      });
+    },
+  );
 
-  it('only reports an unknown column that limits nobody', async () => {
+  it('ignores and reports unknown columns that do not look like restrictions', async () => {
     const sheet = await read(csv([...titles, 'Agência', 'Cidade', 'Obs'], row(0, '0042', 'São Paulo', '')));
     expect(sheet).toMatchObject({ people: directors, ignoredColumns: ['Agência', 'Cidade', 'Obs'] });
   });
@@ -179,7 +182,7 @@ describe('spreadsheet layout', () => {
     expect(withCover.assumed[0]).toBe('sheet "2026" (not read: "Capa"), header on line 1');
   });
 
-  it('refuses hidden rows until an option reads or skips them', async () => {
+  it('rejects a sheet with hidden rows unless an option says to read or skip them', async () => {
     const rows = [[...titles, 'Até'], row(0), row(1, '31/01/2026'), row(2)];
     const bytes = workbookWith([{ name: 'Dados', rows, hiddenRows: [3] }]);
     for (const replace of [true, false])
@@ -188,7 +191,7 @@ describe('spreadsheet layout', () => {
     expect((await read(bytes, { skipHiddenRows: true })).people).toEqual(directors);
   });
 
-  it('points out a changed name and a removed ceiling', async () => {
+  it('an import warns about a changed name and a removed ceiling', async () => {
     const sheet = await read(
       csv([...titles, 'Alçada'], [cnpj, directors[0].cpf, 'Rita Sales', 'diretor', '1'], row(1, '')),
     );
@@ -198,7 +201,7 @@ describe('spreadsheet layout', () => {
     ]);
   });
 
-  it('names the column and the value of a cell that it cannot read', async () => {
+  it('the error for an unreadable cell names its column and its value', async () => {
     const bytes = csv(
       [...titles, 'Até', 'Alçada'],
       row(0, '31/01/28', 'sem limite'),

@@ -27,7 +27,7 @@ it("reads the partner's civil record of a guarantor who is also a stored directo
   expect(combinationsOf(order, 1)).toEqual(['Diretor 1 + Paula Salles']);
 });
 
-it('decides while the people partner is down, but completes signing only once it responds', async () => {
+it('an order is decided while the people partner is down, but signing completes only once the partner responds', async () => {
   const document = cpfOfPerson('somebody');
   const { cnpj } = await directedBy(document);
   desk.sandbox.faults.add({ partner: 'people', kind: 'wrong_shape' });

@@ -78,7 +78,7 @@ const verify = async (file: Buffer): Promise<string> => {
 };
 
 describe('a past day', () => {
-  it('has no record as stored then, and has the dated signers as known today', async () => {
+  it('a day before the first version has no `stored` view, and its `known` view lists the signers whose dates cover it', async () => {
     expect((await page(cnpj, `?day=${past}`)).status).toBe(404);
     expect(await signers(cnpj, `?day=${past}&reading=known`)).toEqual(['=Bia Lins', 'Ana Prado']);
     expect(await signers(cnpj, `?day=${inDays(-5)}&reading=known`)).toEqual(['Ana Prado']);
@@ -99,7 +99,7 @@ describe('a past day', () => {
     expect(lapses).toEqual([]);
   });
 
-  it('counts an end that was entered later only as known today', async () => {
+  it('an end date that was entered later affects only the `known` view of a past day', async () => {
     const company = { cnpj: cnpjNumber(2), name: 'Dois', rules: alone };
     await desk.apply({
       companies: [{ ...company, people: [director(1, 'Ana Prado'), director(2, 'Bia Lins')] }],
@@ -146,17 +146,20 @@ describe('a past day', () => {
 });
 
 describe('a statement of powers', () => {
-  it.each(['pdf', 'xlsx'])('verifies offline as %s, and not after a change', async (format) => {
-    const { file } = await download(`day=${past}&format=${format}`);
-    expect(await verify(file)).toContain(`VERIFIED: statement of powers of ${cnpj} on ${past}`);
-    const changed = Buffer.from(file);
-    changed.writeUInt8(changed.readUInt8(600) ^ 1, 600);
-    expect(await verify(changed)).toMatch(/^NOT AUTHENTIC/);
-    expect(await verify(Buffer.concat([file, Buffer.from('x')]))).toMatch(/^NOT AUTHENTIC/);
-  });
+  it.each(['pdf', 'xlsx'])(
+    'a statement in %s format verifies offline, and fails verification once modified',
+    async (format) => {
+      const { file } = await download(`day=${past}&format=${format}`);
+      expect(await verify(file)).toContain(`VERIFIED: statement of powers of ${cnpj} on ${past}`);
+      const changed = Buffer.from(file);
+      changed.writeUInt8(changed.readUInt8(600) ^ 1, 600);
+      expect(await verify(changed)).toMatch(/^NOT AUTHENTIC/);
+      expect(await verify(Buffer.concat([file, Buffer.from('x')]))).toMatch(/^NOT AUTHENTIC/);
+    },
+  );
 
   it.skipIf(!hasPoppler)(
-    'cites instruments, clauses, the version and its approver (needs pdftotext)',
+    'a statement cites instruments, clauses, the version and its approver (needs pdftotext)',
     async () => {
       const text = (await pagesOf((await download(`day=${past}`)).file)).join(' ');
       for (const part of ['Ana Prado, isoladamente', 'cláusula 7ª', 'JUCESP 123', 'Versão 1', 'staff-bank'])
@@ -206,7 +209,7 @@ describe('a statement of powers', () => {
     },
   );
 
-  it('is written by the command, as a PDF or a workbook whose cells are text', async () => {
+  it('the statement command writes a PDF, or a workbook whose cells are text', async () => {
     const path = join(desk.home, 'poderes.xlsx');
     await desk.mandates(['statement', cnpj, '--at', past, '--out', path]);
     expect(await verify(await readFile(path))).toMatch(/^VERIFIED/);
@@ -221,7 +224,7 @@ describe('a statement of powers', () => {
     expect(xml).toContain('Contrato social de 01/03/2024, cláusula 7ª: “Um diretor assina.”');
   });
 
-  it('is audited, and given to a client only for its own company', async () => {
+  it("statement downloads are audited, and a client can download only its own company's", async () => {
     const { token } = await mintToken({
       issuer: desk.sandbox.issuer,
       client: cnpjNumber(2),
@@ -236,14 +239,14 @@ describe('a statement of powers', () => {
     expect(rowCount).toBe(1);
   });
 
-  it.skipIf(!hasPoppler)('does not name the approver to a client (needs pdftotext)', async () => {
+  it.skipIf(!hasPoppler)("a client's statement does not name the approver (needs pdftotext)", async () => {
     const { token } = await mintToken({ issuer: desk.sandbox.issuer, client: cnpj, scope: 'mandates:read' });
     const text = (await pagesOf((await download('', token)).file)).join(' ');
     expect(text).toContain('Versão 1');
     expect(text).not.toMatch(/staff-bank|Sem aprovador/);
   });
 
-  it('gives a standard clause in its own words, with amounts in reais', () => {
+  it('a statement quotes the text of a template clause, with amounts in reais', () => {
     const given = { procuradores: 'gerente', porAto: '1000.00', porMes: 5000 };
     const words = ruleEffectWords({ power: '*', template: 'procurador-com-alcada', with: given }, {});
     expect(words).toMatch(
@@ -251,7 +254,7 @@ describe('a statement of powers', () => {
     );
   });
 
-  it('is refused for a future day, and while a restore has undone a change', async () => {
+  it('a statement is refused for a future day, and while a record is unconfirmed after a restore', async () => {
     expect((await download(`day=${inDays(2)}`)).status).toBe(422);
     await desk.db.query("INSERT INTO unconfirmed_mandates VALUES ('companies', $1, 'lost', now())", [cnpj]);
     expect((await download('')).status).toBe(409);

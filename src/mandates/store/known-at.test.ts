@@ -79,7 +79,7 @@ it.each<[string, 'people' | 'rules', object[][], object[]]>([
     [[{ ...rule, from: '2020-01-01', upTo: '1.00' }], [{ ...rule, from: '2020-01-01' }]],
     [{ ...rule, from: '2020-01-01', upTo: '1.00' }],
   ],
-])('%s', (_, list, versions, expected) => {
+])('in the view of a past instant, %s', (_, list, versions, expected) => {
   const [base, ...later] = versions.map(
     (items) => ({ cnpj: '11222333000181', name: 'A', [list]: items }) as Company,
   );

@@ -75,7 +75,7 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 describe('the work list', () => {
-  it('says that companies await analysis instead of listing nothing', async () => {
+  it('the work list reports companies that await analysis instead of appearing empty', async () => {
     await desk.db.query('SELECT request_mandate_analyses(ARRAY(SELECT chave FROM mandatos))');
     expect((await get('')).body).toMatchObject({ items: [], notAnalysed: 5 });
     await analyse();
@@ -97,7 +97,7 @@ describe('the work list', () => {
     expect(await losers(60)).toEqual(['Holding', 'Controlada', 'Delegada']);
   });
 
-  it('pages without gaps, and refuses a malformed cursor and a client', async () => {
+  it("the work list paginates without gaps, and rejects a malformed cursor and a client's token", async () => {
     const first = (await get('days=60&limit=3')).body;
     const second = (await get(`days=60&limit=3&cursor=${first.next}`)).body;
     expect([...first.items, ...second.items]).toEqual((await get('days=60')).body.items);
@@ -112,7 +112,7 @@ describe('the work list', () => {
       expect((await desk.call('GET', `/v1/mandates/worklist${path}`, { as: token })).status).toBe(403);
   });
 
-  it('exports text that a spreadsheet does not run', async () => {
+  it('the export escapes text that a spreadsheet would run as a formula', async () => {
     const path = join(desk.home, 'list.csv');
     await desk.mandates(['worklist', '--out', path]);
     expect(await readFile(path, 'utf8')).toMatch(
@@ -175,7 +175,7 @@ describe('the work list', () => {
     expect(await lines('')).toContainEqual(['=Folgada', 'Mandato de Bia Lins (diretor)', false]);
   });
 
-  it('does not vouch for a quorum that rests on a record undone by a restore', async () => {
+  it('reports a quorum as unknown if it depends on a record whose change a restore undid', async () => {
     await desk.db.query("INSERT INTO unconfirmed_mandates VALUES ('companies', $1, 'lost', now())", [
       cnpjNumber(1),
     ]);
@@ -185,7 +185,7 @@ describe('the work list', () => {
     await desk.db.query('DELETE FROM unconfirmed_mandates');
   });
 
-  it("follows a holding's renewal into the company that it represents", async () => {
+  it('renewing a term in a holding clears the quorum loss of the company that it represents', async () => {
     await desk.apply({ companies: [holding(inDays(900))] });
     await analyse();
     expect(await losers(30)).toEqual([]);
@@ -229,7 +229,7 @@ describe('the work list', () => {
     expect((await get('', outsider)).body.items.map(({ kind }) => kind)).toEqual(['term']);
   });
 
-  it('analyses a company again when a distant lapse comes into view', async () => {
+  it('analyses a company again when a distant lapse enters the look-ahead window', async () => {
     await analyse();
     const now = later(115);
     const read = () =>
@@ -242,7 +242,7 @@ describe('the work list', () => {
     expect(await read()).toEqual([0, ['Distante']]);
   });
 
-  it('lists a quorum lost to a future prohibition, and no lapse for what is already revoked', async () => {
+  it('lists a quorum lost to a future prohibition, and no lapse for a grant that is already revoked', async () => {
     const rules = [
       { power: '*', signers: [{ diretor: 1 }] },
       { power: 'sign_guarantee', forbid: true, instrument: 'ata' },

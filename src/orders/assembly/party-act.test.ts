@@ -26,14 +26,14 @@ const input: QuorumInput = {
   people: [{ id: 'ana' }],
 };
 
-describe('the power that a party is asked about', () => {
+describe('partyPower', () => {
   it.each([
     ['a guarantor company', {}, {}, 'sign_guarantee'],
     ["a guarantor company, by the area's setting", { guarantorPower: 'avalizar' }, {}, 'avalizar'],
     ['the requester', {}, { role: 'requester' }, power],
     ['an individual guarantor', {}, { type: 'person' }, power],
     ['a guarantor with declared signers', { consultsPowers: false }, {}, power],
-  ] as const)('%s', (_, terms, party, expected) => {
+  ] as const)('selects the power to look up for %s', (_, terms, party, expected) => {
     expect(partyPower(orderWith(terms), { ...guarantor, ...party })).toBe(expected);
   });
 });
@@ -49,7 +49,7 @@ describe('a missing amount with declared rules of version 1', () => {
   });
 });
 
-it("leaves a guarantor to a reviewer, even against a prohibition of the borrower's act, if its power is unknown", () => {
+it("an unknown guarantor power sends the guarantor to review, even if a rule forbids the borrower's act", () => {
   const forbidding: Rule = { id: 'f', version: 1, coverage: 'complete', power, effect: 'forbid' };
   const order = orderWith({ lacksGuarantorPower: true });
   for (const rules of [[], [rule], [rule, forbidding]])

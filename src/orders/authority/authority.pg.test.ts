@@ -63,7 +63,7 @@ const companyWith = async (anaEntry: object, record: object = {}): Promise<strin
 };
 
 describe('a company that was entered after the signatures', () => {
-  it('lets one director sign up to the ceiling, and names who is missing above it', async () => {
+  it('one director has authority up to the ceiling, and above it the result names the missing signers', async () => {
     expect(await ask(aurora, 50_000, [by(helena)])).toMatchObject({
       authority: 'sufficient',
       authorityText: expect.stringContaining('on an assumption'),
@@ -75,7 +75,7 @@ describe('a company that was entered after the signatures', () => {
     expect(above.authorityText).toContain('Otávio Lins');
   });
 
-  it('accepts two people, and counts one CPF once', async () => {
+  it('two signers together have authority, but two signatures with one CPF count once', async () => {
     expect((await ask(aurora, 100_000, [by(rita), by(helena)])).authority).toBe('sufficient');
     expect(await ask(aurora, 100_000, [by(helena), by(helena)])).toMatchObject({
       authority: 'insufficient',
@@ -83,7 +83,7 @@ describe('a company that was entered after the signatures', () => {
     });
   });
 
-  it('counts companies, seals, strangers and invalid signatures for nobody', async () => {
+  it('company certificates, seals, non-representatives and invalid signatures do not count towards authority', async () => {
     const result = await ask(aurora, 100, [
       by(helena, { holder: 'company' }),
       by(null, { holder: 'seal' }),
@@ -104,17 +104,20 @@ describe('the time of a signature', () => {
   it.each([
     ['has ended since', { until: '2025-12-31' }, 'sufficient'],
     ['began later', { from: '2025-07-01' }, 'insufficient'],
-  ])('decides with a timestamp, but not when claimed, if the term %s', async (_, term, proven) => {
-    const company = await companyWith(term);
-    expect((await ask(company, 100, [by(ana, stamped)])).authority).toBe(proven);
-    expect(await ask(company, 100, [by(ana)])).toMatchObject({
-      authority: 'undetermined',
-      authorityReason: 'claimed_time',
-      signers: [{ standing: 'unconfirmed' }],
-    });
-  });
+  ])(
+    'authority is decided with a timestamp, but undetermined with a claimed time, if the term %s',
+    async (_, term, proven) => {
+      const company = await companyWith(term);
+      expect((await ask(company, 100, [by(ana, stamped)])).authority).toBe(proven);
+      expect(await ask(company, 100, [by(ana)])).toMatchObject({
+        authority: 'undetermined',
+        authorityReason: 'claimed_time',
+        signers: [{ standing: 'unconfirmed' }],
+      });
+    },
+  );
 
-  it('is not moved into the term by a timestamp that was added later', async () => {
+  it("a timestamp added later does not move an earlier signature into the signer's term", async () => {
     const late = [by(ana, { ...stamped, claimedAt: '2025-05-01T13:00:00Z' })];
     expect((await ask(await companyWith({ from: '2025-06-01' }), 100, late)).authorityReason).toBe(
       'claimed_time',
@@ -123,7 +126,7 @@ describe('the time of a signature', () => {
     expect((await ask(await companyWith({ until: '2025-06-01' }), 100, late)).authority).toBe('insufficient');
   });
 
-  it('is not taken from the future', async () => {
+  it('a signing time in the future does not make a future term count', async () => {
     const company = await companyWith({ from: '2098-01-01' });
     expect((await ask(company, 100, [by(ana, { signedAt: '2098-06-01T00:00:00Z' })])).authority).toBe(
       'insufficient',
@@ -131,17 +134,23 @@ describe('the time of a signature', () => {
   });
 });
 
-describe('what is unknown', () => {
+describe('undetermined authority', () => {
   it.each([
     ['needs_review', { reservations: ['Só com o aval do conselho.'] }],
     ['period_limit', { limits: [{ upTo: '1000.00', per: 'month' }] }],
-  ])('is undetermined for %s, unless another signer is enough', async (authorityReason, entry) => {
-    const company = await companyWith(entry);
-    expect(await ask(company, 100, [by(ana)])).toMatchObject({ authority: 'undetermined', authorityReason });
-    expect((await ask(company, 100, [by(ana), by(bia)])).authority).toBe('sufficient');
-  });
+  ])(
+    'authority is undetermined with the reason %s, unless another signer is sufficient',
+    async (authorityReason, entry) => {
+      const company = await companyWith(entry);
+      expect(await ask(company, 100, [by(ana)])).toMatchObject({
+        authority: 'undetermined',
+        authorityReason,
+      });
+      expect((await ask(company, 100, [by(ana), by(bia)])).authority).toBe('sufficient');
+    },
+  );
 
-  it('is undetermined if a prohibition depends on the platform', async () => {
+  it('authority is undetermined if a prohibition depends on the platform', async () => {
     const rules = [
       { power: '*', signers: [{ diretor: 1 }] },
       { power: 'sign_credit_contract', forbid: true, channels: ['bankline'] },
@@ -151,12 +160,12 @@ describe('what is unknown', () => {
     );
   });
 
-  it('is undetermined if an indeterminate signature would complete the others', async () => {
+  it('authority is undetermined if it depends on an indeterminate signature', async () => {
     const result = await ask(aurora, 100_000, [by(helena), by(otavio, { status: 'indeterminate' })]);
     expect(result).toMatchObject({ authority: 'undetermined', authorityReason: 'indeterminate_signature' });
   });
 
-  it('is undetermined without a mandate that can be relied on', async () => {
+  it('authority is undetermined if the mandate is missing, held by a partner or unconfirmed', async () => {
     expect((await ask(cnpjNumber(99), 100, [by(ana)])).authorityReason).toBe('unknown_company');
     expect((await ask(aurora, 100, [by(helena)], false)).authorityReason).toBe('partner_source');
     const company = await companyWith({});

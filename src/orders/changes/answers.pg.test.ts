@@ -85,7 +85,7 @@ it("keeps a reviewer's reading of a clause until its wording or its roles change
   }
 });
 
-it('refuses an answer to a question that was reworded after the reviewer read it', async () => {
+it('rejects an answer to a review question that was reworded after the reviewer read it', async () => {
   const reserved = (text: string) => [representative('A', 'diretor', { reservations: [text] })];
   const company = await desk.company(reserved('Não assina câmbio'), [alone]);
   const order = await desk.orderFor(company.cnpj);
@@ -105,7 +105,7 @@ it('refuses an answer to a question that was reworded after the reviewer read it
   await review(order, first, settlement, { digest: now.digest });
 });
 
-it("asks a guarantor's spouse again when a mistaken death is corrected", async () => {
+it("requires the signature of a guarantor's spouse again once a wrongly recorded death is corrected", async () => {
   const person = (letter: string) => ({ cpf: cpfOfLetter(letter), name: letter, born: '1970-01-01' });
   const married = { ...person('G'), maritalStatus: 'married', spouse: cpfOfLetter('H') };
   await desk.apply({ people: [married, { ...person('H'), deceased: true }] });

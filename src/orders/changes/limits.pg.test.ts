@@ -46,7 +46,7 @@ const withSecondOverLimit = async (others: object[], rules: object[] = anyOne) =
 };
 
 describe('period limit usage', () => {
-  it('counts a newer order that was signed before the limit was entered', async () => {
+  it('a period limit counts a newer order that was signed before the limit was entered', async () => {
     const company = await desk.company([a], anyOne);
     const [older, newer] = [await place(company), await place(company)];
     await desk.sign(newer, 'A');
@@ -56,14 +56,14 @@ describe('period limit usage', () => {
     expect((await desk.read(newer)).signing?.contradictedAt).toBeNull();
   });
 
-  it('counts the signature of someone who was a signer only in an earlier decision', async () => {
+  it('a period limit counts the signature of someone who was a signer only in an earlier decision', async () => {
     const { company, first, second } = await withSecondOverLimit([b]);
     await withdraw(first);
     expect((await desk.sign(second, 'A')).signingState).toBe('signed');
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 
-  it('counts later orders for a signer whose limit the order never reserved', async () => {
+  it('a signature is checked against the usage of later orders if its own order never reserved the limit', async () => {
     const company = await desk.company([a, limitedB], anyOne);
     const onlyA = { signers: [cpfOfLetter('A')] };
     const [first, second] = [await place(company, onlyA), await place(company)];
@@ -73,7 +73,7 @@ describe('period limit usage', () => {
     expect((await desk.sign(second, 'A')).signing?.signatures).toMatchObject([{ reason: 'no_power' }]);
   });
 
-  it('reads the usage again for the signature that would complete an order', async () => {
+  it('limit usage is read again for the signature that would complete an order', async () => {
     const { company, first, second } = await withSecondOverLimit(
       [b],
       [{ power: '*', signers: [{ diretor: 2 }] }],
@@ -102,7 +102,7 @@ describe('period limit usage', () => {
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 
-  it('counts a late-reported signature made before the limit was entered', async () => {
+  it('a period limit counts a late-reported signature made before the limit was entered', async () => {
     const company = await desk.company([a, b], anyOne);
     const order = await place(company);
     const signedAt = new Date();
@@ -119,7 +119,7 @@ describe('period limit usage', () => {
     ['sign_guarantee', 'after'],
     ['either power', 'after'],
   ])(
-    'counts a holding that borrows and guarantees once, for a limit on %s entered %s',
+    'a holding that both borrows and guarantees is charged once, for a limit on %s entered %s the order',
     async (power, when) => {
       const limited = { ...a, ...limit(power === 'either power' ? {} : { powers: [power] }) };
       const holding = await desk.company([when === 'before' ? limited : a], anyOne);

@@ -149,7 +149,7 @@ it('while the partner is down a signature is stored, the order does not expire, 
   expect(await desk.messagesOf(order)).toEqual(['quorum_decided', 'held', 'signed']);
 });
 
-it('a last day before a signature still holds after the partner stops listing the signer', async () => {
+it("a signature made after the signer's last day stays rejected once the partner stops listing the signer", async () => {
   const order = await place();
   serve(order, { P: '2026-01-01', ...Q });
   await desk.sign(order, 'P');
@@ -159,7 +159,7 @@ it('a last day before a signature still holds after the partner stops listing th
   expect([reasonsOf(after), after.hold]).toEqual([['no_power'], null]);
 });
 
-it('only a correction lifts the flag of a signed order, not the removal of its signer', async () => {
+it("a signed order's contradiction flag is cleared by a correction, but not by the removal of its signer", async () => {
   const order = await place();
   await desk.sign(order, 'P');
   const flags: boolean[] = [];

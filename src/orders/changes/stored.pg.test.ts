@@ -80,7 +80,7 @@ describe('signatures made after a mandate change', () => {
     expect(reasonsOf(await desk.sign(order, 'P'))).toEqual(['no_power']);
   });
 
-  it('does not count a signature under an unread clause, unless the reviewer finds that it names the signer', async () => {
+  it('a signature is not counted on the strength of an unreviewed free-text clause', async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj);
     const clause = { power: '*', review: true, text: 'Conforme o acordo de sócios.' };
@@ -156,7 +156,7 @@ describe('signatures made after a mandate change', () => {
 });
 
 describe('open orders after a mandate change', () => {
-  it('updates the page, PDF, public check and reminders of an order that the approver was shown', async () => {
+  it('an approved change updates the page, PDF, public check and reminders of an open order listed in its preview', async () => {
     const company = await usual();
     const order = await desk.orderFor(company.cnpj, { contractId: 'CCB-7' });
     await notified(desk, order.orderKey, 'signature_requested', 3);
@@ -238,7 +238,7 @@ describe('open orders after a mandate change', () => {
     expect(after.parties[0]?.people[0]?.email).toMatch(/^n/);
   });
 
-  it("follows a change to a guarantor's or a signer's own record", async () => {
+  it("an open order is rechecked when the record of a guarantor's signer changes", async () => {
     const [requester, guarantor] = [
       await usual(),
       await desk.company([p('G', 'diretor')], [rule({ diretor: 1 })]),
@@ -255,7 +255,7 @@ describe('open orders after a mandate change', () => {
     });
   });
 
-  it('follows a change while the order waits for its first review', async () => {
+  it('an order awaiting its first review is decided again when the mandate changes', async () => {
     const company = await desk.company([A], [{ ...rule({ diretor: 1 }), needs: ['conselho'] }]);
     const { orderKey, verdict } = await desk.orderFor(company.cnpj);
     expect(verdict).toBe('undetermined');
@@ -263,7 +263,7 @@ describe('open orders after a mandate change', () => {
     await desk.until(orderKey, (order) => order.verdict === 'quorum', { as: await desk.own() });
   });
 
-  it('follows the revocation of the stored answer that decided the order', async () => {
+  it('an open order is rechecked when the stored answer that decided it is revoked', async () => {
     const { cnpj } = await desk.company([A], [{ ...rule({ diretor: 1 }), needs: ['conselho'] }]);
     const as = await desk.token('*', 'orders:review orders:read');
     const settlements = [{ kind: 'fact', party: 0, fact: 'conselho', outcome: 'holds' }];
@@ -304,7 +304,7 @@ describe('a signature made before a change', () => {
     ['counts if a ceiling is added', { people: [{ ...P, upTo: '1.00' }] }, 'signed'],
     ['counts if the company is closed', { active: false }, 'signed'],
     ['does not count if the term had ended by then', { people: [revoked] }, 'awaiting_signatures'],
-  ])('%s', async (_, change, state) => {
+  ])('a signature made before a mandate change %s', async (_, change, state) => {
     const company = await attorneyOnly();
     const order = await desk.orderFor(company.cnpj);
     const signedAt = new Date();
@@ -312,7 +312,7 @@ describe('a signature made before a change', () => {
     expect((await desk.sign(order, 'P', signedAt)).signingState).toBe(state);
   });
 
-  it('keeps an order signed, which is flagged while a dated entry contradicts it', async () => {
+  it('a signed order stays signed, and is flagged while a dated entry contradicts it', async () => {
     const company = await attorneyOnly();
     const order = await desk.sign(await desk.orderFor(company.cnpj), 'P');
     expect(order.signingState).toBe('signed');
@@ -380,7 +380,7 @@ describe('an order whose borrower has signed', () => {
     expect((await desk.sign(order, 'A')).signingState).toBe('signed');
   });
 
-  it('reminds the same signer if the guarantor needs them since', async () => {
+  it("reminds a person who has already signed if they later become the guarantor's signer", async () => {
     const { guarantor, order } = await signedByBorrower();
     await desk.store({ ...guarantor, people: [p('P', 'diretor')] });
     await skipPause(desk, order.orderKey);
@@ -390,7 +390,7 @@ describe('an order whose borrower has signed', () => {
   });
 });
 
-describe('a proportion', () => {
+describe('"all" and "majority" requirements', () => {
   const ofCapital = rule({ sócio: { weight: 'majority' } });
   const partner = (letter: string, role: string, weight: number) => p(letter, role, { weight });
 
@@ -398,7 +398,7 @@ describe('a proportion', () => {
     ['includes quotas held in another role', partner('A', 'sócio-administrador', 25), ['B + C']],
     ['is out of reach if another role holds most of them', partner('A', 'cotista', 70), []],
     ["counts a partner's quotas once", partner('B', 'diretor', 20), ['B']],
-  ])('of the capital %s', async (_, other, expected) => {
+  ])('a majority of the capital %s', async (_, other, expected) => {
     const people = [other, partner('B', 'sócio', 20), partner('C', 'sócia', 10)];
     expect(combinationsOf(await desk.orderFor((await desk.company(people, [ofCapital])).cnpj))).toEqual(
       expected,
@@ -409,7 +409,7 @@ describe('a proportion', () => {
     ['1º secretário', '1ª secretária'],
     ['sócio administrador', 'sócia–administradora'],
     ['diretor', 'diretor/es'],
-  ])('of the role %s includes %s', async (role, other) => {
+  ])('a requirement for all holders of the role %s includes the spelling %s', async (role, other) => {
     const { cnpj } = await desk.company([p('A', role), p('B', other)], [rule({ [role]: 'all' })]);
     expect(combinationsOf(await desk.orderFor(cnpj))).toEqual(['A + B']);
   });

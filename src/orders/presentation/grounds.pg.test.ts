@@ -48,7 +48,7 @@ const citedBy = ({ parties }: OrderView) =>
   );
 
 describe('the grounds of an order', () => {
-  it('cite the instrument, clause, version and approver of the decision, also after a change', async () => {
+  it("an order's grounds cite the instrument, clause, version and approver used in the decision, even after a later change", async () => {
     const holding = await desk.company(
       [p('H', 'diretor', { instrument: 'e', clause: 'Art. 12' })],
       [rule({ diretor: 1 })],
@@ -141,7 +141,7 @@ describe('a revoked instrument', () => {
     instruments: record.instruments?.map((one) => ({ ...one, revokedAt: at.toISOString() })),
   });
 
-  it('is shown to the approver, reaches open orders, and ends the power at its instant', async () => {
+  it("an instrument's revocation is shown to the approver, updates open orders, and ends the power at its exact instant", async () => {
     const company = await attorney('P');
     const [early, late] = [await desk.orderFor(company.cnpj), await desk.orderFor(company.cnpj)];
     await sleep(5);
@@ -162,7 +162,7 @@ describe('a revoked instrument', () => {
     ]);
   });
 
-  it('cites only an uploaded file, and is erased with its only holder', async () => {
+  it('an instrument can cite only an uploaded file, and is erased together with its only holder', async () => {
     const plain = await attorney('E');
     const filed = (sha256: string) => ({
       ...plain,
@@ -193,7 +193,7 @@ describe('a revoked instrument', () => {
 describe('a review', () => {
   const reviewer = () => desk.token('*', 'orders:review orders:read');
 
-  it('asks only what can change the result, and accepts other answers too', async () => {
+  it('a review asks only questions that can change the result, but accepts answers to others too', async () => {
     const reservations = ['Só capital de giro.'];
     const company = await desk.company(
       [
@@ -228,7 +228,7 @@ describe('a review', () => {
     ).toEqual(['A']);
   });
 
-  it("lists the unread rules that apply to each party's own act", async () => {
+  it("a review lists the unreviewed rules that apply to each party's own act", async () => {
     const clause = (power: string, more: object = {}) => ({
       power,
       review: true,

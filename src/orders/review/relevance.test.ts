@@ -118,7 +118,7 @@ const resultOf = (input: QuorumInput): string => {
   return JSON.stringify([verdict, coalitions.minimal]);
 };
 
-it('leaves out only doubts whose answers change neither the verdict nor who may sign', () => {
+it('relevanceOf omits only doubts whose answers change neither the verdict nor who may sign', () => {
   let omitted = 0;
   fc.assert(
     fc.property(scenario, (given) => {

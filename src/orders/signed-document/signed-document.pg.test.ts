@@ -67,7 +67,7 @@ const confirm = (orderKey: string, pdf: Buffer, as: string) =>
   desk.call<Answer>('POST', `/v1/orders/${orderKey}/signed-documents/${hash('sha256', pdf)}/confirm`, { as });
 
 describe("an order's contract", () => {
-  it('takes only the file that the order names, and is never swapped', async () => {
+  it('an order accepts only the contract file that it names, and its contract cannot be replaced', async () => {
     const orderKey = await newOrder();
     expect(await send(orderKey, contractPdf(['OUTRO']), 'contract')).toMatchObject({
       status: 409,
@@ -76,19 +76,19 @@ describe("an order's contract", () => {
     expect((await send(orderKey, contract, 'contract')).body.contract).toEqual(named);
   });
 
-  it('is refused if the order gives it another length', async () => {
+  it('a contract upload is refused if the order states a different length', async () => {
     const orderKey = await newOrder({ contract: { ...named, length: named.length + 1 } });
     expect((await send(orderKey, contract, 'contract')).body.reason).toBe('other_contract');
   });
 
-  it.skipIf(!hasPoppler)("is shown by its hash in the order's PDF", async () => {
+  it.skipIf(!hasPoppler)("the order's PDF shows the contract's hash", async () => {
     const headers = { authorization: `Bearer ${await desk.own()}` };
     const response = await fetch(`${desk.url}/v1/orders/${await newOrder()}/document`, { headers });
     const [page = ''] = pagesOf(Buffer.from(await response.arrayBuffer()));
     expect(page.replaceAll(/\s/g, '')).toContain(`SHA-256${named.sha256},${named.length}bytes`);
   });
 
-  it('can be named by its file until signing begins', async () => {
+  it("an upload can set an order's contract only until signing begins", async () => {
     const [early, late] = [await newOrder({}), await newOrder({})];
     expect((await send(early, contract, 'contract')).body.contract).toEqual(named);
     expect((await send(early, signedByBoth(contract))).body.signingState).toBe('signed');
@@ -96,7 +96,7 @@ describe("an order's contract", () => {
     expect((await send(late, contract, 'contract')).body.reason).toBe('signing_started');
   });
 
-  it('establishes no match for signatures that are older than its naming', async () => {
+  it('signatures made before the contract was attached need a confirmation', async () => {
     const orderKey = await newOrder({});
     await desk.db.query(
       `UPDATE envelopes SET data_criacao = now() - interval '1 day' WHERE envelope_id = $1`,
@@ -109,7 +109,7 @@ describe("an order's contract", () => {
 });
 
 describe('a signed PDF', () => {
-  it('completes its order with a later file, counts once if sent twice, and can be downloaded', async () => {
+  it('a signed PDF counts once if uploaded twice, and a later PDF completes the order and can be downloaded', async () => {
     const orderKey = await newOrder();
     const first = signPdf(contract, ana);
     const [{ body }] = await Promise.all([send(orderKey, first), send(orderKey, first)]);
@@ -129,7 +129,7 @@ describe('a signed PDF', () => {
     expect(Buffer.from(await file.arrayBuffer()).equals(second)).toBe(true);
   });
 
-  it("is refused if it is the same signers' other document", async () => {
+  it('a different document signed by the same people is refused', async () => {
     const orderKey = await newOrder();
     expect(await send(orderKey, signedByBoth(contractPdf(['OUTRO'])))).toMatchObject({
       status: 422,
@@ -139,7 +139,7 @@ describe('a signed PDF', () => {
     expect((await desk.order(orderKey, { as: await desk.own() })).signing?.signatures).toEqual([]);
   });
 
-  it('counts only after a person confirms it, if the order names no contract', async () => {
+  it('if the order names no contract, a signed PDF counts only after a person confirms it', async () => {
     const orderKey = await newOrder({});
     const pdf = signedByBoth(contract);
     expect((await send(orderKey, pdf)).body).toMatchObject({
@@ -154,7 +154,7 @@ describe('a signed PDF', () => {
     });
   });
 
-  it('reports no seal, company certificate, untrusted signature or signature older than the order', async () => {
+  it('seals, company certificates, untrusted signatures and signatures older than the order are not recorded', async () => {
     const signers = [
       authority.seal('PLATAFORMA', cnpjNumber(50)),
       authority.company('EMPRESA', cnpjNumber(0), anaCpf),
@@ -174,7 +174,7 @@ describe('a signed PDF', () => {
     expect(body.signing?.signatures).toEqual([]);
   });
 
-  it('needs a review if a signer lost the power after the claimed time, but not after a timestamp', async () => {
+  it('a signature needs a review if its signer lost the power after a claimed time, but not after a trusted timestamp', async () => {
     const cnpj = await storeCompany(cnpjNumber(++companies));
     const [claimed, stamped] = [await newOrder(undefined, cnpj), await newOrder(undefined, cnpj)];
     // Signing times have whole seconds, and must follow the decisions.
@@ -190,7 +190,7 @@ describe('a signed PDF', () => {
     });
   });
 
-  it('needs the scope and the area, and must be a PDF', async () => {
+  it("a signed document upload requires the write scope, the order's area and a PDF body", async () => {
     const orderKey = await newOrder();
     const pdf = signedByBoth(contract);
     const otherArea = await desk.token('CRD01', 'orders:read orders:write');
@@ -199,7 +199,7 @@ describe('a signed PDF', () => {
     expect((await send(orderKey, Buffer.from('texto'))).status).toBe(422);
   });
 
-  it('is found by the CPF of any signer, and is deleted with its order', async () => {
+  it('a signed PDF is found by the CPF of any signer, and is deleted with its order', async () => {
     const orderKey = await newOrder({});
     await send(await newOrder(), contract, 'contract');
     const stranger = cpfNumber(77);
@@ -218,7 +218,7 @@ describe('a signed PDF', () => {
 });
 
 describe('a signature that may have been given for another order', () => {
-  it('signs only the first of two simultaneous orders, and the second once a person confirms it', async () => {
+  it('a PDF sent to two orders at once signs only the first, and the second after a person confirms it', async () => {
     const orders = [await newOrder(), await newOrder({ contract: named, amountCents: 900_000_000 })];
     const pdf = signedByBoth(contract);
     const tokens = [await desk.own(), await desk.own('orders:write orders:read')];
@@ -236,13 +236,13 @@ describe('a signature that may have been given for another order', () => {
     });
   });
 
-  it('does not hold up new signatures on the same contract', async () => {
+  it('new signatures on a contract that another order used need no confirmation', async () => {
     await send(await newOrder(), signedByBoth(contract));
     const again = signPdf(signPdf(contract, ana, otherTool), bia);
     expect((await send(await newOrder(), again)).body.signingState).toBe('signed');
   });
 
-  it('waits for a person if it is undated, even with a new timestamp', async () => {
+  it('an undated signature needs a confirmation, even with a new timestamp', async () => {
     const orderKey = await newOrder();
     const old = signPdf(contract, ana, { at: inDays(-300), local: true });
     for (const pdf of [old, timestampPdf(old, authority.tsa, inDays(0))])
@@ -256,12 +256,12 @@ describe('a timestamp that was added later', () => {
     return timestampPdf(signPdf(signPdf(contract, ana, { at }), bia, { at }), authority.tsa, inDays(0));
   };
 
-  it('does not make signatures from before the order count', async () => {
+  it('a later timestamp does not make signatures from before the order count', async () => {
     const { body } = await send(await newOrder(), stampedLater(-3));
     expect(body.signedDocument.standings).toEqual(['before_order', 'before_order']);
   });
 
-  it('leaves signatures from after its creation counting, unless the contract was named after them', async () => {
+  it('signatures made after the order still count with a later timestamp, unless the contract was attached after them', async () => {
     const [orderKey, unnamed] = [await newOrder(), await newOrder({})];
     await desk.db.query(
       `UPDATE envelopes SET data_criacao = now() - interval '1 day' WHERE envelope_id = ANY($1)`,
@@ -283,7 +283,7 @@ it('stores the verdict on a PDF with NUL and half a surrogate pair in a field na
 describe('a check without an order', () => {
   const act = { company: cnpjNumber(0), power: 'sign_credit_contract', amount: '100.00' };
 
-  it('answers over HTTP, and refuses an unknown power or half an act', async () => {
+  it('the signature check route returns the authority, and rejects an unknown power or an incomplete act', async () => {
     const as = await desk.own('mandates:read');
     const check = (query: Record<string, string>) =>
       desk.upload(`/v1/signatures/check?${new URLSearchParams(query)}`, as, signPdf(contract, ana));
@@ -292,7 +292,7 @@ describe('a check without an order', () => {
     expect((await check({ company: act.company })).status).toBe(422);
   });
 
-  it('exits with 0 only if the file is valid and the authority sufficient', async () => {
+  it('`lastro signatures check` exits with 0 only if the file is valid and the authority is sufficient', async () => {
     const run = async (pdf: Buffer, flags: string[]): Promise<[unknown, string]> => {
       await writeFile(join(folder, 'signed.pdf'), pdf);
       const args = ['signatures', 'check', join(folder, 'signed.pdf'), ...flags];
@@ -321,7 +321,7 @@ describe('a change of the trust store', () => {
     onTestFinished(() => clock.mockRestore());
   };
 
-  it("takes a revoked certificate's signature from an open order, until the person signs again", async () => {
+  it('a signature with a revoked certificate is removed from an open order, and the person can sign again', async () => {
     const [orderKey, alone, waiting] = [await newOrder(), await newOrder(), await newOrder({})];
     const stolen = authority.person('ANA REIS', anaCpf);
     const first = signPdf(contract, stolen);
@@ -341,7 +341,7 @@ describe('a change of the trust store', () => {
     expect((await send(orderKey, signPdf(contract, ana))).body.signingState).toBe('signed');
   });
 
-  it('keeps a revocation whose CRL is gone, except for a signature with an earlier timestamp', async () => {
+  it('a known revocation still applies after its CRL is gone, except to a signature with an earlier timestamp', async () => {
     const [orderKey, other] = [await newOrder(), await newOrder()];
     await desk.db.query(
       `UPDATE envelopes SET data_criacao = now() - interval '3 days' WHERE envelope_id = $1`,
@@ -362,7 +362,7 @@ describe('a change of the trust store', () => {
     );
   });
 
-  it("takes a removed root's signature from an open order", async () => {
+  it('a signature is removed from an open order when its root certificate leaves the trust store', async () => {
     const [orderKey, removed] = [await newOrder(), testAuthority()];
     await replaceTrust(authority.trustPem + removed.trustPem);
     const { body } = await send(orderKey, signPdf(contract, removed.person('ANA REIS', anaCpf)));
@@ -371,7 +371,7 @@ describe('a change of the trust store', () => {
     expect((await send(orderKey, signPdf(contract, bia))).body.signingState).toBe('awaiting_signatures');
   });
 
-  it('gives 503 while it cannot be read', async () => {
+  it('an upload returns 503 while the trust store is unreadable', async () => {
     const orderKey = await newOrder();
     await replaceTrust('');
     expect(await send(orderKey, signPdf(contract, ana))).toMatchObject({

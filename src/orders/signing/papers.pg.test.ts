@@ -46,7 +46,7 @@ describe('signed papers', () => {
     expect((await desk.call('GET', `${path}/papers/${sha256}`, { as })).text).toBe(String(pdfOf('kept')));
   });
 
-  it("refuses another order's paper, another area, a reader's upload, a wrong file and an ended order", async () => {
+  it("the paper routes reject another order's paper, another area, a read-only token, an invalid file and an ended order", async () => {
     const { path, sha256 } = await withPaper('own');
     const other = await withPaper('other');
     expect((await sign(path, other.sha256)).text).toContain(
