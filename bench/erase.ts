@@ -22,8 +22,9 @@ import { loadSigningKeys, signingKeysFile } from '../src/platform/security/signi
 import { machine } from './machine.ts';
 import { fillOrders } from './many-orders.ts';
 
-// `lastro erase` as a process, on a growing desk and lake. Each size erases another person, who has one order and one
-// lake row. The peer is PostgreSQL reading the same orders once.
+// Benchmarks the `lastro erase` process as the order database and the lake grow. At each size it erases a
+// different person, who has one order and one lake row. The baseline is one PostgreSQL scan of the same
+// orders.
 
 const { values } = parseArgs({
   options: {

@@ -60,7 +60,7 @@ const model = defineModel({
   approve: { maxProbability: 0.2 },
 });
 
-/** The least CPU time and wall time of three runs, in seconds. */
+/** Returns the minimum CPU time and wall time of three runs, in seconds. */
 const timed = async (work: () => Promise<unknown>) => {
   const runs: { cpu: number; wall: number }[] = [];
   for (let round = 0; round < 3; round++) {
@@ -152,7 +152,7 @@ const decide = async (customer: number): Promise<number> => {
   return performance.now() - start;
 };
 console.log(`First decision by key, from the lake: ${(await decide(asked[0] ?? 0)).toFixed(0)} ms`);
-// The sorted copies are made meanwhile.
+// Wait while the server builds sorted copies of the feature tables.
 await sleep(3_000 + customers / 50);
 const [usage, times] = [process.cpuUsage(), [] as number[]];
 for (const customer of asked) times.push(await decide(customer));

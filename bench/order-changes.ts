@@ -9,7 +9,8 @@ import { machine, quantile } from './machine.ts';
 import { companyOf } from './mandates-data.ts';
 import { cpuSecondsOf, measure, postmasterPid } from './processes.ts';
 
-// One change decides many open orders again, while another area reads its own.
+// Benchmarks a mandate change that re-evaluates many open orders, and measures the read latency of another
+// area during it.
 
 const { values } = parseArgs({
   options: { orders: { type: 'string', default: '10000' }, help: { type: 'boolean', default: false } },
@@ -92,7 +93,9 @@ await Promise.all(
 );
 await untilNone('envelopes WHERE decidido_em IS NULL');
 
-/** Reads the other area's order and its list in turn, until `work` ends. */
+/**
+ * Alternately fetches the other area's order and its order list until `work` ends, and returns the latencies.
+ */
 const readDuring = async (work: Promise<unknown>) => {
   let isDone = false;
   const done = work.finally(() => {

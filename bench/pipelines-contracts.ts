@@ -37,7 +37,10 @@ export const contract = (id: number, day: number, isWide: boolean) => {
   };
 };
 
-/** 500 changed contracts, the newest ones or spread over the whole table, and 500 new ones. */
+/**
+ * Returns one day's increment: 500 changed contracts (the newest, or spread over the whole table) and 500 new
+ * ones.
+ */
 const increment = ({ rows, isWide, isRecent }: Contracts, day: number) => {
   const next = rows + (day - 1) * 500;
   return Array.from({ length: 500 }, (_, n) => [

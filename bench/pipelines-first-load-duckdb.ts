@@ -1,6 +1,7 @@
 import { openDuckDb, quoteText } from '../src/platform/duckdb/session.ts';
 
-// The limit for pipelines-first-load.ts: DuckDB reads the pages and writes typed, zstd-compressed Parquet. <pages> <file>
+// The baseline for pipelines-first-load.ts: DuckDB reads the pages and writes typed, zstd-compressed Parquet.
+// Arguments: <pages> <file>
 const [pages = '', file = ''] = process.argv.slice(2);
 await using session = await openDuckDb();
 const [begun, cpu] = [performance.now(), process.cpuUsage()];

@@ -11,7 +11,7 @@ import { type Measured, measure } from './processes.ts';
 const script = (name: string): string => join(import.meta.dirname, name);
 const [pageRows, capSeconds] = [10_000, 7_200];
 
-/** Bytes of the files under a folder whose paths match. Files may be removed meanwhile. */
+/** Returns the total size in bytes of the matching files under a folder. Tolerates concurrent deletions. */
 const bytesIn = (folder: string, paths = /./): number => {
   try {
     return readdirSync(folder, { recursive: true, encoding: 'utf8' })
@@ -22,7 +22,7 @@ const bytesIn = (folder: string, paths = /./): number => {
   }
 };
 
-/** The times that a process reports for its work, without its start. */
+/** Returns the timings that a process reports for its own work, which exclude start-up. */
 const ownTimes = (whole: Measured): Measured => ({ ...whole, ...JSON.parse(whole.stdout).times[0] });
 
 const show = (what: string, { seconds, cpuSeconds, peakMb }: Measured): void =>
@@ -31,8 +31,9 @@ const show = (what: string, { seconds, cpuSeconds, peakMb }: Measured): void =>
   );
 
 /**
- * A first load through bronze into silver, beside DuckDB's JSON to Parquet and dlt's SCD2 merge of the same files.
- * @throws Error if a side holds other rows than it should
+ * Benchmarks a first load through bronze into silver against DuckDB's JSON-to-Parquet conversion and dlt's
+ * SCD2 merge of the same files.
+ * @throws Error if Lastro or dlt ends up with the wrong rows
  */
 export const firstLoad = async (
   options: GrowthOptions & { readonly rows: number; readonly withDlt: boolean },

@@ -11,7 +11,9 @@ import type { Contracts } from './pipelines-contracts.ts';
 import { type GrowthOptions, showStep } from './pipelines-growth.ts';
 import { cpuSecondsOf, type Measured, measure, median, residentMiB } from './processes.ts';
 
-/** The first increment starts the process; the median of the others is reported. */
+/**
+ * Number of daily increments. The first includes process start-up, so the median of the others is reported.
+ */
 const days = 6;
 
 const warmProcess = (): number | undefined =>
@@ -21,8 +23,9 @@ const warmProcess = (): number | undefined =>
     .find((pid) => pid > 0 && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(warmArgument));
 
 /**
- * Increments of 1,000 rows as a worker runs them, in turn with dlt's SCD2 merge. Lastro's CPU time includes PostgreSQL's.
- * @throws Error if a run fails, or the two hold different rows
+ * Benchmarks increments of 1,000 rows as a worker runs them, alternating with dlt's SCD2 merge. Lastro's CPU
+ * time includes PostgreSQL's.
+ * @throws Error if a run fails, or if Lastro and dlt end up with different rows
  */
 export const onWorker = async (options: GrowthOptions): Promise<void> => {
   const rows = Number(options.besideDlt?.split(':')[1]);

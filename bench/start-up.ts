@@ -16,7 +16,10 @@ const { values } = parseArgs({ options: { runs: { type: 'string', default: '15' 
 await using scratch = await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'));
 const sandbox = await startSandbox({ home: scratch.path, port: 0 });
 
-/** Compiles a checkout. Its home exists, as in a used installation, so that the compile cache applies. */
+/**
+ * Compiles a checkout and returns a function that times its commands. The home folder is created first,
+ * because the compile cache needs it.
+ */
 const compile = (root: string, name: string) => {
   const home = join(scratch.path, name);
   for (const folder of [home, join(root, 'portal/dist')]) mkdirSync(folder, { recursive: true });

@@ -30,7 +30,10 @@ export const staffScopes = [
 
 export type SandboxClient = { id: string; secret: string; areas: string[]; scopes: string[] };
 
-/** The clients of one area. Areas that are stored as mandates have them too, without being listed. */
+/**
+ * Returns the OAuth clients of one area. Areas defined in stored mandates get these clients too, although
+ * `sandboxClients` does not list them.
+ */
 export const clientsOfArea = (area: string): SandboxClient[] => [
   { id: `area-${area}`, secret: `sandbox-area-${area}`, areas: [area], scopes: areaScopes },
   { id: `staff-${area}`, secret: `sandbox-staff-${area}`, areas: [area], scopes: staffScopes },

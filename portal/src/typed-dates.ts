@@ -8,7 +8,10 @@ const offsetFormat = new Intl.DateTimeFormat('en', {
   timeZoneName: 'longOffset',
 });
 
-/** São Paulo's distance from UTC at an instant, in milliseconds. It had daylight saving time until 2019. */
+/**
+ * Returns São Paulo's UTC offset at an instant, in milliseconds. The city had daylight saving time until
+ * 2019.
+ */
 const offsetAt = (at: number): number => {
   const [, hours = '3', minutes = '0'] = /GMT[-−](\d{2}):(\d{2})/.exec(offsetFormat.format(at)) ?? [];
   return -(Number(hours) * 60 + Number(minutes)) * 60_000;
@@ -26,7 +29,7 @@ export const dayOf = (text: string): string | null => {
   return !Number.isNaN(at.getTime()) && at.toISOString().startsWith(iso) ? iso : null;
 };
 
-/** Writes `2026-12-31` day first. Other text is returned as it is. */
+/** Formats `2026-12-31` as `31/12/2026`. Other text is returned unchanged. */
 export const dayText = (value: string): string =>
   yearFirst.test(value.trim()) ? value.trim().replace(yearFirst, '$3/$2/$1') : value;
 
@@ -57,7 +60,7 @@ export const withSeparators = (text: string, hasTime: boolean): string => {
   return hasTime ? day.replace(/^(\S+\/\d{4})(\d+)$/, '$1 $2').replace(/( \d{2})(\d+)$/, '$1:$2') : day;
 };
 
-/** Says why a text is not a day or an instant. */
+/** Returns the error message for text that is not a valid date, or date and time. */
 export const dateProblem = (text: string, hasTime: boolean): string => {
   const day = hasTime ? (text.trim().split(/,?\s+/)[0] ?? '') : text.trim();
   if (dayFirst.test(day) && dayOf(day) === null)

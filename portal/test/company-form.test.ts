@@ -79,7 +79,9 @@ const defaults: Record<string, unknown> = {
   counting: 'distinct',
 };
 
-/** Removes the differences between spellings of one mandate: defaults, empty lists and short forms. */
+/**
+ * Normalises a mandate's defaults, empty lists and short forms, so that equivalent mandates compare equal.
+ */
 const meaningOf = (company: MandateCompany): unknown =>
   JSON.parse(JSON.stringify(company), (name, value) => {
     if (defaults[name] === value || (typeof value === 'object' && Object.keys(value).length === 0))

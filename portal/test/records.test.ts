@@ -8,7 +8,7 @@ import { kindNames, specsOf } from '../src/pages/records/kinds.ts';
 import { recordOf, type StoredRecord, valuesOf } from '../src/pages/records/record-values.ts';
 import { fieldPaths, missingPaths } from './schema-fields.ts';
 
-/** Texts of every format that the records use. Each field keeps those that its schema accepts. */
+/** Generates strings in every format that records use. Each field filters them by its own schema. */
 const texts = fc.oneof(
   fc.string({ unit: 'grapheme', minLength: 1 }),
   fc.stringMatching(/^[A-Za-z0-9_.-]{1,12}$/),
@@ -20,7 +20,7 @@ const texts = fc.oneof(
   fc.integer({ min: 1, max: 999 }).map(cpfNumber),
 );
 
-/** Valid values of a schema. It is built from the schema alone, so it covers a field that the portal lacks. */
+/** Generates valid values from a schema alone, so that fields which the portal lacks are covered too. */
 const valid = (schema: z.core.$ZodType): fc.Arbitrary<unknown> => {
   if (schema instanceof z.ZodOptional) return fc.option(valid(schema.unwrap()), { nil: undefined, freq: 3 });
   if (schema instanceof z.ZodObject)

@@ -231,7 +231,7 @@ const approval = object(
   { holds: fc.boolean(), upTo: reais, ...days, powers, contract: words, ...cited },
 );
 
-/** Valid companies as the API returns them, in every spelling that the file format allows. */
+/** Generates valid companies as the API returns them, in every notation that the file format allows. */
 export const companies: fc.Arbitrary<MandateCompany> = object(
   {
     cnpj: one(cnpjNumber(1)),

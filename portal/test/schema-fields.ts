@@ -35,7 +35,7 @@ const holds = (value: unknown, [name, ...rest]: readonly string[], word: string 
   );
 };
 
-/** The paths of a schema that none of the records has. */
+/** Returns the field paths of a schema that none of the records uses. */
 export const missingPaths = (schema: z.ZodType, records: readonly unknown[]): string[] =>
   fieldPaths(schema).filter((path) => {
     const [members = '', word] = path.split('=');

@@ -12,7 +12,10 @@ import { sandboxCustomers } from './customers.ts';
 
 const name = 'sandbox_propostas';
 
-/** Makes the application's database on the embedded server, with a role that owns nothing else. Returns its address. */
+/**
+ * Creates and fills the loan application database on the embedded server, under a dedicated role. Returns its
+ * connection URL.
+ */
 const fillDatabase = async (context: CliContext, rows: readonly object[]): Promise<string> => {
   if (context.config().DATABASE_URL !== undefined)
     throw new ExpectedError(

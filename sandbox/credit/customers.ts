@@ -15,7 +15,7 @@ const customerOf = (number: number, today: Day) => {
     1 / (1 + Math.exp(2.6 + conduct / 70 - 0.45 * arrears + (income - 6_000) / 5_000 - (share - 25) / 20)),
   );
   const applied = addDays(today, -draw.int(200, 560));
-  // Each customer is known around the application, and again today.
+  // Each customer has data for two dates: the application date and today.
   const days = [applied, today];
   const report = (day: Day, score: number) => ({
     cpf,
@@ -33,7 +33,8 @@ const customerOf = (number: number, today: Day) => {
     },
     bureau: [
       ...days.map((day) => report(day, 600 + 2 * conduct + draw.int(-30, 30))),
-      // It describes the time before the application, but arrived after the default.
+      // This report is backdated to just before the application but arrived after the default, so using it
+      // would leak the outcome.
       { ...report(addDays(applied, 15), isBad ? 200 : 700), recebido_em: addDays(applied, 120) },
     ],
     events: days.flatMap((day) =>
@@ -43,11 +44,11 @@ const customerOf = (number: number, today: Day) => {
         tipo: at < arrears ? 'atraso' : 'pagamento',
       })),
     ),
-    // A spreadsheet has dropped the leading zeros.
+    // The CPF has lost its leading zeros, as it would in a spreadsheet.
     payroll: days.map((day) => ({ documento: Number(cpf), enviado_em: addDays(day, -10), salario: income })),
   };
 };
 
-/** The customers of the example in `examples/features`, as their systems know them on a day. */
+/** Generates the synthetic customers for `examples/features`, with their data as of `today`. */
 export const sandboxCustomers = (today: Day) =>
   Array.from({ length: count }, (_, number) => customerOf(number + 1, today));

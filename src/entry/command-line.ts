@@ -30,7 +30,10 @@ const newProgram = (): Command =>
 export const commandPath = (command: Command): string =>
   command.parent ? `${commandPath(command.parent)} ${command.name()}`.trim() : '';
 
-/** Commands whose changes a trigger journals. No API or worker may be running to copy those to the object store. */
+/**
+ * Matches the commands whose changes a trigger writes to the recovery journal. The CLI copies those entries
+ * to the object store itself, because an API or worker might not be running.
+ */
 const journalling =
   /^(mandates (apply|import|confirm)|model (train|promote|rollback|cut-off)|secrets accept|database release-limits)$/;
 
@@ -71,13 +74,13 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
       proc.stderr.write(`lastro: ${known.message}\n`);
       return known.exitCode;
     }
-    // The last line is what a worker that started this process quotes.
+    // Print the message last, because a worker that spawned this process quotes the last line of stderr.
     const [words, stack] = error instanceof Error ? [error.message, error.stack] : [String(error), ''];
     proc.stderr.write(`${stack}\nlastro: unexpected failure: ${words.replaceAll(/\s*\n\s*/g, ' ')}\n`);
     return 1;
   } finally {
     await context.close();
-    // A command that writes only keys or temporary files creates the home too.
+    // Even a command that writes only keys or temporary files creates the home folder, which Git must ignore.
     if (dedicated) await ignoreInGit(home);
   }
 };

@@ -1,6 +1,9 @@
 import { Children, cloneElement, Fragment, isValidElement, type ReactNode } from 'react';
 
-/** A CNPJ, or a CPF that may be masked. Browsers would end a line after its hyphen or slash. */
+/**
+ * Matches a CNPJ, or a CPF that may be masked. Browsers would otherwise wrap the line after its hyphen or
+ * slash.
+ */
 const documentNumber = /(\w{2}\.\w{3}\.\w{3}\/\w{4}-\d{2}|[\d•]{3}\.\d{3}\.\d{3}-[\d•]{2})/;
 
 /**

@@ -114,7 +114,10 @@ const doubts: Record<NonNullable<SignatureCheck['authorityReason']>, string> = {
   indeterminate_signature: 'O resultado depende de uma assinatura que não pôde ser validada.',
 };
 
-/** The headline of a check of authority. It is good only if the file is valid too. */
+/**
+ * Returns the headline and details of a signing-authority check. The tone is `good` only if the PDF itself is
+ * also valid.
+ */
 export const authorityWords = (check: SignatureCheck): { tone: Tone; title: string; details: string[] } => {
   const { status, authority, authorityReason, missing = [], beforeRecord } = check;
   const sets = missing.map((people) => together(people.map(({ name }) => name ?? 'um representante')));

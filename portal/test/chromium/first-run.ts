@@ -120,7 +120,7 @@ const downloadStatement = async (): Promise<void> => {
   }).promise;
   const { items } = await (await file.getPage(1)).getTextContent();
   const text = items.map((item) => ('str' in item ? item.str : '')).join(' ');
-  // The attorney could still sign then.
+  // The power of attorney had not yet been revoked last month.
   for (const part of [date(lastMonth), 'Paulo Bittencourt']) expect(text).toContain(part);
 };
 

@@ -7,7 +7,10 @@ export const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffe
 export const path = (): string => new URL(page.url()).pathname.replace('/portal', '');
 const field = (label: string) => page.getByLabel(new RegExp(`^${label}( \\(opcional\\))?$`));
 
-/** Sends the open form for approval, which its author cannot give, and returns the path of the change. */
+/**
+ * Submits the open form for approval, checks that its author cannot approve it, and returns the path of the
+ * change.
+ */
 export const propose = async (reason: string): Promise<string> => {
   await page.getByLabel('Motivo').fill(reason);
   await button('Enviar para aprovação').click();

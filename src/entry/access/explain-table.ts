@@ -1,6 +1,6 @@
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 
-/** `lastro access explain --table`: who reads what of a lake table, and why. */
+/** `lastro access explain --table`: prints who can read which rows and columns of a lake table, and why. */
 export const explainTable = async (context: CliContext, name: string, json?: boolean): Promise<void> => {
   const { configuredPolicies, loadTable, openConfiguredLake, policyOfTable } = await import(
     '../../lake/lake.ts'

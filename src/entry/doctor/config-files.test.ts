@@ -8,7 +8,9 @@ import { parseConfig } from '../../platform/config.ts';
 import { configFolderSettings } from '../installation/config-folder.ts';
 import { configFileChecks } from './config-files.ts';
 
-/** The failures of `doctor --config-only` for a folder with one file. */
+/**
+ * Returns the failures that `doctor --config-only` reports for a configuration folder containing one file.
+ */
 const failures = async (
   name: string,
   content: object | string,

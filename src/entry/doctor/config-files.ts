@@ -25,7 +25,7 @@ import { checkTrustStore } from './signature-checks.ts';
 
 type FileCheck = (path: string, config: Config, env: NodeJS.ProcessEnv) => Promise<Finding>;
 
-/** A check that passes if the file's own reader does not throw. */
+/** Builds a check that passes if `read` loads the file without throwing. */
 const loads =
   (read: (...args: Parameters<FileCheck>) => unknown): FileCheck =>
   async (...args) => {
@@ -120,7 +120,7 @@ export const configFileChecks = async (config: Config, env: NodeJS.ProcessEnv): 
             `Unset ${setting}, or remove the file.`,
           ),
   ]);
-  // An unreadable connections file has its own finding.
+  // Ignore errors here, because an unreadable connections file is reported by its own check.
   const sources = await checkPartnerSources(config).catch(() => undefined);
   return {
     folder: () => ok(source),

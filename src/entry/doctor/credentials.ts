@@ -45,7 +45,10 @@ const problemsOf = (connection: Connection): string[] => {
   });
 };
 
-/** Reads every secret and certificate that the connections name. Otherwise a missing one shows only at its first use. */
+/**
+ * Reads every secret and certificate that the connections refer to. Otherwise a missing one would be noticed
+ * only on first use.
+ */
 export const checkCredentials = (connections: Connections): Finding => {
   const { servicenow, smtp, signatures, ...sections } = connections;
   const named: Record<string, Connection | undefined> = {

@@ -14,7 +14,10 @@ const descriptions = {
   role_not_held: 'nobody has a role that a rule names',
 };
 
-/** Warnings about roles are common and are cut short. The others change results, so every company is named. */
+/**
+ * Returns how many companies to list for a warning. Role warnings are common, so their list is truncated.
+ * Other warnings affect decisions, so every company is listed.
+ */
 const maxNamedFor = (code: string): number => (code.startsWith('role_') ? 20 : Number.POSITIVE_INFINITY);
 
 /** Names the stored companies whose mandates have warnings. */
@@ -24,7 +27,7 @@ export const checkMandates = async (config: Config): Promise<Finding> => {
   if (url === undefined) return unchecked;
   const pool = openPool({ url, max: 2, name: 'lastro doctor' });
   try {
-    // The `database` check reports why.
+    // Skip this check if the database is down or not migrated. The `database` check reports the cause.
     if ((await pendingMigrations(pool).catch(() => undefined))?.length !== 0) return unchecked;
     const { findWarnings } = await import('../../mandates/mandates.ts');
     const { checked, companies } = await findWarnings(pool, new Date());

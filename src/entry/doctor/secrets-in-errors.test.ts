@@ -12,11 +12,11 @@ import { diagnose } from '../commands/diagnose.ts';
 
 const marker = 'zq7marker7qz';
 
-/** Stands in for every HTTP service: it refuses each request, and repeats its credentials. */
+/** A mock for every HTTP service. It responds with 401 and echoes the request's credentials. */
 const server = createServer(({ headers }, response) =>
   response.writeHead(401).end(JSON.stringify({ error: headers.authorization })),
 ).listen(0, '127.0.0.1');
-/** Stands in for every other service. */
+/** A mock for every non-HTTP service. It resets each connection. */
 const hangingUp = createTcpServer((socket) => socket.resetAndDestroy()).listen(0, '127.0.0.1');
 await Promise.all([once(server, 'listening'), once(hangingUp, 'listening')]);
 const tcpHost = `127.0.0.1:${(hangingUp.address() as AddressInfo).port}`;
@@ -48,7 +48,7 @@ const logins = (...schemes: string[]): string[] =>
     `${scheme}://user:${marker}@${tcpHost}:port`,
   ]);
 
-/** Values that get further than the ones that every setting is given. */
+/** Extra bad values for specific settings, which get further through parsing than the generic values do. */
 const ownValues: Partial<Record<keyof typeof settings, string[]>> = {
   DATABASE_URL: logins('postgres'),
   MIGRATE_SOURCE: logins('sqlserver'),
@@ -84,7 +84,10 @@ const ownValues: Partial<Record<keyof typeof settings, string[]>> = {
 
 const secrets = Object.entries(settings).flatMap(([name, setting]) => ('secret' in setting ? [name] : []));
 
-/** All that parsing, `lastro doctor` and the loading of the keys say about an environment. */
+/**
+ * Returns all results, errors and warnings from parsing an environment, running `lastro doctor` and loading
+ * the signing keys.
+ */
 const outputOf = async (env: NodeJS.ProcessEnv): Promise<string> => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const use = async () => {
@@ -101,7 +104,7 @@ const outputOf = async (env: NodeJS.ProcessEnv): Promise<string> => {
 };
 
 it.each(secrets)('no output quotes a wrong value of %s', async (name) => {
-  // Doctor would start Java and Chromium for each value.
+  // Override PATH, or doctor would start Java and Chromium for each value.
   vi.stubEnv('PATH', folder);
   const values = [
     marker,

@@ -5,7 +5,10 @@ import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
 const docs = 'See docs/signatures.md.';
 
-/** None if the connections file is invalid, which its own check reports. */
+/**
+ * Returns the signature connections, or none if the connections file is invalid. A separate check reports
+ * that error.
+ */
 const connectionsFor = (config: Config): Partial<ReturnType<typeof connectionsOf>['signatures']> => {
   try {
     return connectionsOf(config).signatures;
@@ -47,7 +50,10 @@ export const checkTrustStore = async (config: Config, path: string, now = new Da
   );
 };
 
-/** Stamps as for a PDF. That takes one timestamp, which a commercial authority may charge for. */
+/**
+ * Requests a timestamp in the same way as for a PDF. A commercial timestamp authority may charge for that
+ * request.
+ */
 const checkTimestamps = async (config: Config): Promise<Finding> => {
   const [{ readIdentity }, { openDocumentTimestamps }] = await Promise.all([
     import('../../platform/security/document-signing.ts'),

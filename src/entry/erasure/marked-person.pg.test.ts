@@ -109,7 +109,10 @@ const loadCsv = async (table: string, text: string, ...flags: string[]) =>
     notices: string[];
   };
 
-/** Every database column and decoded store file that has one of the words. It knows nothing of the catalogue. */
+/**
+ * Returns every database column, lake table and store folder that contains one of the words. The search is
+ * independent of the personal-data catalogue.
+ */
 const placesWith = async (words: readonly string[]): Promise<string[]> => {
   const has = (text: string): boolean => words.some((word) => text.includes(word));
   const found = new Set<string>();
@@ -263,7 +266,7 @@ const fillStream = async (): Promise<void> => {
   await pipelines.run(limites);
 };
 
-/** She requested one archived order, and is mentioned in another. */
+/** Archives two orders: one that Zuleica requested, and one that only mentions her. */
 const fillArchive = async (): Promise<void> => {
   const orders = memoryOrders([
     order('ord_1', { cliente_requisitante_id: { S: zuleica }, metadados: { M: { nome: { S: 'Zuleica' } } } }),
@@ -396,7 +399,7 @@ describe('a person who is in every capability', () => {
       'silver.clientes_quarentena',
       'silver.limites',
     ]);
-    // The export of the company's orders never had her.
+    // gold.envelopes is listed as expiring, but the exported orders never contained her data.
     expect(await placesWith(marks)).toEqual(
       listed(answer).filter((place) => place !== 'lake gold.envelopes'),
     );

@@ -3,14 +3,17 @@ import type { LakeErasure, LakeRemainder } from '../../lake/lake.ts';
 import type { DatabaseFinding, StoreFinding } from '../../platform/privacy/search.ts';
 import type { PersonErased } from '../recovery/erasure.ts';
 
-/** A place that has the person: `database TABLE.COLUMN`, `lake TABLE` or `store PREFIX`. */
+/** A location that contains the person's data: `database TABLE.COLUMN`, `lake TABLE` or `store PREFIX`. */
 type Place = { readonly place: string; readonly rows: number | null };
 
-/** Where the person still is, apart from the orders and records that are listed by their keys. */
+/**
+ * Locations that still contain the person's data after an erasure. Retained orders and mandate records are
+ * listed separately, by key.
+ */
 export type Leftovers = {
-  /** It stays until somebody acts. */
+  /** Data that stays until someone takes action. */
   readonly remaining: readonly (Place & { readonly why: string })[];
-  /** It goes by itself. */
+  /** Data that will be deleted automatically. */
   readonly expiring: readonly (Place & { readonly when: string })[];
 };
 
@@ -38,7 +41,7 @@ const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): stri
     deleted_rows: `a file still has deleted rows; run \`lastro table compact ${table}\``,
   })[ground];
 
-/** Sorts what the searches found into what remains and what expires. */
+/** Classifies the search results into data that remains and data that will expire. */
 export const leftoversOf = ({
   dryRun,
   isHeld,
@@ -52,7 +55,7 @@ export const leftoversOf = ({
     place: `database ${table}.${column}`,
     rows,
   });
-  // In a dry run, records that would be retained are listed by their keys.
+  // A dry run lists retained records separately by key, so their database rows are not repeated here.
   const stays = ({ treatment }: DatabaseFinding): boolean =>
     treatment !== 'expires' && (!dryRun || treatment === 'kept' || (isHeld && treatment !== 'erased'));
   const isExported = ({ table, ground }: LakeRemainder): boolean =>

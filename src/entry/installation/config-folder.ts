@@ -10,7 +10,10 @@ import type { Store } from '../../platform/store/store.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
 import { folderError, isIgnored, manifestName, readLayout } from './config-layout.ts';
 
-/** Every process downloads the folder when it starts. The limits stop one that names a bucket of data by mistake. */
+/**
+ * Size limits of a configuration folder in S3. Every process downloads it at start-up, so they guard against
+ * pointing at a data bucket by mistake.
+ */
 const limits = { files: 5_000, megabytes: 256 };
 
 const listFiles = async (store: Store): Promise<string[]> => {
@@ -29,14 +32,14 @@ const listFiles = async (store: Store): Promise<string[]> => {
   return keys;
 };
 
-/** Copies the folder from S3 into this process's temporary folder, and returns the copy. */
+/** Downloads the folder from S3 into this process's temporary folder, and returns the local path. */
 const download = async (config: Config, url: string): Promise<string> => {
   try {
     const { store, close } = await openConfiguredStore({ ...config, OBJECT_STORE: url });
     try {
       const keys = await listFiles(store);
       await makeHome(config.LASTRO_HOME);
-      // `mkdtemp` closes the folder to other users: it may hold private keys.
+      // `mkdtemp` makes the folder unreadable to other users, which matters because it may hold private keys.
       const root = await mkdtemp(join(await workFolder(config.LASTRO_HOME), 'config-'));
       await mapSettled(keys, 8, async (key) => {
         await mkdir(dirname(join(root, key)), { recursive: true });
@@ -52,9 +55,9 @@ const download = async (config: Config, url: string): Promise<string> => {
 };
 
 /**
- * Reads the folder that LASTRO_CONFIG names, and returns the variables to add to the environment: a path for each file
- * whose own setting is not set, and LASTRO_CONFIG_ROOT, the local folder. A child process inherits them and reads nothing
- * again, so it uses the same files as its parent, also while S3 is unreachable.
+ * Reads the folder that LASTRO_CONFIG names, and returns the variables to add to the environment: a path for
+ * each file whose setting is unset, and LASTRO_CONFIG_ROOT, the local folder. A child process inherits them
+ * instead of downloading again, so it uses the same files as its parent, even if S3 is unreachable.
  * @throws ExpectedError if the folder cannot be used
  */
 export const configFolderSettings = async (env: NodeJS.ProcessEnv): Promise<Record<string, string>> => {

@@ -9,7 +9,10 @@ import { editDistance } from './misspelt-settings.ts';
 
 const yaml = (name: string): string[] => [`${name}.yml`, `${name}.yaml`];
 
-/** The names that each setting may have in the configuration folder. A trailing slash marks a subfolder. */
+/**
+ * The file names that can supply each setting in the configuration folder. A trailing slash marks a
+ * subfolder.
+ */
 export const layout = {
   LASTRO_CONNECTIONS: yaml('connections'),
   OIDC_IDENTITY_FILE: yaml('identity'),
@@ -34,7 +37,7 @@ export type FolderSetting = keyof typeof layout;
 /** The list of the folder's files with their hashes, in the format of `sha256sum`. */
 export const manifestName = 'SHA256SUMS';
 
-/** Names that set nothing. `files/` holds whatever the other files refer to. */
+/** Allowed names that do not supply a setting. `files/` holds any files that the configuration refers to. */
 const otherNames = [
   'files/',
   manifestName,
@@ -59,7 +62,7 @@ export const folderError = (source: string, problems: readonly string[]): Expect
   );
 };
 
-/** Lists the paths below a folder, following links. Those of subfolders end in a slash. */
+/** Recursively lists the paths in a folder, following symlinks. Subfolder paths end in a slash. */
 const listPaths = async (root: string, prefix: string, problems: string[]): Promise<string[]> => {
   const paths: string[] = [];
   for (const name of (await readdir(join(root, prefix))).sort()) {
@@ -68,7 +71,7 @@ const listPaths = async (root: string, prefix: string, problems: string[]): Prom
     try {
       await access(join(root, path), constants.R_OK);
       if (!(await stat(join(root, path))).isDirectory()) paths.push(path);
-      // Packages are many, and may link to each other.
+      // Do not descend into node_modules: it is large, and its packages may link to each other.
       else if (name === 'node_modules') paths.push(`${path}/`);
       else paths.push(`${path}/`, ...(await listPaths(root, `${path}/`, problems)));
     } catch (error) {

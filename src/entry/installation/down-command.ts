@@ -39,7 +39,8 @@ const down = async (context: CliContext, { json }: { json?: boolean }): Promise<
     url === undefined && (await findEmbeddedPostgres(home)) !== undefined;
   const hadDatabase = await isEmbeddedRunning();
   if (up) await stopUp(up, context.signal);
-  // The last user of the embedded server stops it, so joining and leaving stops one that a killed process left behind.
+  // The last process to disconnect stops the embedded server. Connecting and disconnecting therefore stops a
+  // server that a killed process left running.
   if (await isEmbeddedRunning()) await (await startEmbeddedPostgres({ home })).stop();
   const isInUse = await isEmbeddedRunning();
   const stopped = [...(up ? ['lastro up'] : []), ...(hadDatabase && !isInUse ? ['PostgreSQL'] : [])];

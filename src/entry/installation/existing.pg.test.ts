@@ -14,10 +14,13 @@ import { openCliContext } from '../commands/context.ts';
 import { loadAllCommands } from '../commands/groups.ts';
 import { mayCreateDatabase } from './existing.ts';
 
-/** Not run: they do not end by themselves, create an installation on purpose, or talk to a running sandbox. */
+/**
+ * Commands that these tests skip, because they run indefinitely, create an installation on purpose, or need a
+ * running sandbox.
+ */
 const notRun = /^(up|api|worker|backup|database init|schema upgrade|token|sandbox .*)$/;
 
-/** Their answer comes from their input or the settings, not from stored data. */
+/** Commands whose output depends only on their input or the settings, not on stored data. */
 const standalone =
   /^(config.*|completion|doctor|secrets new|alerts check|report kinds|(partner|pipeline|model) new|partner check|quorum (decide|explain|forecast|lint|new|replay|verify|keys list))$/;
 
@@ -36,7 +39,7 @@ const values: Record<string, string> = {
   to: '1',
 };
 
-/** Arguments that get a command past the validation of its input, where the required ones are not enough. */
+/** Explicit arguments for the commands whose input validation would reject the generated ones. */
 const argumentsOf: Record<string, string[]> = {
   'access withdraw': ['area-CRD01', '--reason', 'Leaked secret'],
   sql: ['SELECT * FROM gold.envelopes'],
@@ -154,7 +157,8 @@ describe('in a subfolder of an installation', () => {
     const wrong: string[] = [];
     for (const command of commands) {
       const path = commandPath(command);
-      // These start other programs or call public APIs. They open the installation as the rest do.
+      // Skip commands that start other programs or call public APIs. They find the installation in the same
+      // way as the rest.
       if (/^(doctor|drill|backup base|pipeline (run|backfill))$/.test(path)) continue;
       const { stderr } = await runInFolder(subfolder, lineOf(command));
       if (existsSync(join(subfolder, '.lastro')) || /no installation|first start/.test(stderr))

@@ -4,8 +4,8 @@ import { isHome } from '../../platform/cli/home-dir.ts';
 import type { Config } from '../../platform/config.ts';
 
 /**
- * The commands that may create a database: they bring data in, or prepare that from definitions and outside sources.
- * Any other command would answer from an empty database, so it is refused.
+ * The commands that may create a database, because they import data or prepare an import. Any other command
+ * is refused without one, since it would report results from an empty database.
  */
 const creating = new Set([
   'alerts test',
@@ -34,10 +34,14 @@ const creating = new Set([
 
 /** Whether a command, such as `mandates apply`, may be the first one of an installation. */
 export const mayCreateDatabase = (command: string, { LAKE_CATALOG }: Config): boolean =>
-  // Tables in Glue exist whatever the database holds.
+  // Tables in the Glue catalog exist independently of the database, so they can be queried without an
+  // installation.
   creating.has(command) || (LAKE_CATALOG === 'glue' && /^(sql|tables?)\b/.test(command));
 
-/** Says where Lastro looked for an installation, and how to reach the right one. */
+/**
+ * Returns the error for a missing installation, which says where Lastro looked and how to select the right
+ * one.
+ */
 export const noInstallation = ({ DATABASE_URL: url, LASTRO_HOME: home }: Config): ExpectedError => {
   const place = url ? `DATABASE_URL (${databaseName(url)}), which has no Lastro tables` : home;
   const above = !url && home === resolve('.lastro') ? ' or in a folder above' : '';
@@ -55,7 +59,7 @@ export const databaseName = (url: string): string => {
 
 const readingBackups = new Set(['backup list', 'backup verify', 'restore']);
 
-/** Refuses a command that needs no database but would read the backups of a home that does not exist. */
+/** Throws if a command that reads backups has neither a configured store nor an existing home folder. */
 export const requireBackupStore = (command: string, configOf: () => Config): void => {
   if (!readingBackups.has(command)) return;
   const { BACKUP_STORE, OBJECT_STORE, LASTRO_HOME: home } = configOf();

@@ -24,7 +24,10 @@ export const editDistance = (one: string, other: string): number => {
   return at(one.length, other.length);
 };
 
-/** The characters of `one` that `other` lacks. Each needs an edit, so this is a cheap lower bound of the distance. */
+/**
+ * Counts the characters of `one` that `other` lacks. Each needs an edit, so the count is a cheap lower bound
+ * on the edit distance.
+ */
 const foreignLetters = (one: string, other: string): number => {
   let count = 0;
   for (let at = 0; at < one.length; at++) if (!other.includes(one.charAt(at))) count++;
@@ -43,15 +46,16 @@ const nearestSetting = (variable: string): string | undefined => {
   const name = variable.toUpperCase();
   const exact = [name, name.replace(prefix, '')].find((each) => Object.hasOwn(settings, each));
   if (exact) return exact;
-  // Two edits turn a short name into an unrelated one, such as REDIS_URL into REDIS_USR.
+  // Allow only one edit in short names, because two can produce an unrelated name, such as REDIS_USR from
+  // REDIS_URL.
   const limit = name.startsWith(prefix) || name.length > 12 ? 2 : 1;
-  // A prefix that the setting does not have is one more mistake.
+  // A superfluous LASTRO_ prefix counts as one mistake, so only one more edit is allowed.
   return nearestWithin(name, limit) ?? nearestWithin(name.replace(prefix, ''), 1);
 };
 
 /**
- * A warning for each variable that is not a setting but is nearly the name of one that is not set. Other unknown names
- * are left alone: connection files and pipelines read variables of their own.
+ * Returns a warning for each environment variable that looks like a misspelling of an unset setting. Other
+ * unknown names are ignored, because connection files and pipelines read their own variables.
  */
 export const misspeltSettings = (env: NodeJS.ProcessEnv): string[] =>
   Object.keys(env).flatMap((name) => {

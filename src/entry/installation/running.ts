@@ -6,7 +6,10 @@ import { receiverName } from '../../recovery/recovery.ts';
 import { readUpRecord, type UpRecord } from '../home-lock.ts';
 import { servesPort } from '../ports.ts';
 
-/** The `lastro up` that runs on a home now. The record of a killed one is ignored, even if its process id is in use again. */
+/**
+ * Returns the `lastro up` process that is running for a home folder. A stale record from a killed process is
+ * ignored, even if its PID has been reused.
+ */
 export const findUp = async (home: string): Promise<UpRecord | undefined> => {
   const record = await readUpRecord(home);
   if (record === undefined) return undefined;
@@ -17,7 +20,10 @@ export const findUp = async (home: string): Promise<UpRecord | undefined> => {
   return isRunning ? record : undefined;
 };
 
-/** Runs `work` on the installation's database without starting or upgrading it; undefined if the embedded one is stopped. */
+/**
+ * Runs `work` on the installation's database without starting or upgrading it. Returns undefined if the
+ * embedded database is stopped.
+ */
 export const withRunningDatabase = async <Result>(
   config: Config,
   work: (db: Db) => Promise<Result>,
@@ -31,7 +37,10 @@ export const withRunningDatabase = async <Result>(
 /** The number of long-running processes of each kind that are connected to the database, on any machine. */
 export type Connected = { readonly api: number; readonly worker: number; readonly backup: number };
 
-/** Each API and worker process keeps one probe connection, and `lastro backup` one replication connection. */
+/**
+ * Counts the connected processes. Each API and worker keeps one probe connection, and `lastro backup` keeps
+ * one replication connection.
+ */
 export const connectedProcesses = async (db: Db): Promise<Connected> => {
   const { rows } = await db.query<Connected>(
     `SELECT count(*) FILTER (WHERE application_name IN ('lastro-probe api', 'lastro-probe lastro'))::int AS api,

@@ -19,7 +19,7 @@ export type Status = {
   readonly store: string;
   readonly backupStore: string;
   readonly up: { readonly pid: number; readonly api: string; readonly startedAt: string } | null;
-  /** null if the database is not running. */
+  /** Counts of the connected processes, or null if the database is not running. */
   readonly processes: Connected | null;
 };
 

@@ -26,7 +26,10 @@ afterEach(async () => {
   await site.close();
 });
 
-/** Makes changes, and restores the database to before them. Nothing has noticed the restore yet. */
+/**
+ * Makes changes, then restores the database to its state before them. Lastro has not yet detected the restore
+ * on return.
+ */
 const lose = async (changes: () => Promise<unknown>): Promise<void> => {
   await publishOrWarn(site.context());
   const restore = await snapshots.take();

@@ -25,7 +25,8 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { installationSecret, newSecrets } from '../../platform/security/installation-secrets.ts';
 import type { Reconciliation } from './reconciliation.ts';
 
-// One history with every kind of act, and one restore to before them.
+// These tests share one history with every kind of operation, and one restore to a point before those
+// operations.
 const { aurora, limited, other } = companies;
 let site: Installation;
 let snapshots: Snapshots;
@@ -93,7 +94,7 @@ beforeAll(async () => {
   const lostSigned = await area.order(limited, 60_000);
   await area.sign(lostSigned.orderKey, limited);
   await stop();
-  // From here on, people have other ids and the journal has another key.
+  // Rotate PERSON_ID_KEY, which changes both the person ids and the journal's key.
   leakedIdKey = site.env['PERSON_ID_KEY'] ?? '';
   site.env['PERSON_ID_KEY'] = (await newSecrets()).PERSON_ID_KEY;
   site.env['PREVIOUS_PERSON_ID_KEYS'] = leakedIdKey;
@@ -122,7 +123,7 @@ beforeAll(async () => {
   leaked = site.env['WEBHOOK_SECRET'] ?? '';
   site.env['WEBHOOK_SECRET'] = (await newSecrets()).WEBHOOK_SECRET;
   await site.lastro('secrets', 'accept', 'WEBHOOK_SECRET');
-  // The running process publishes by itself.
+  // Wait for the running process to publish the journal in the background.
   await eventually('the journal', async () => !(await hasUnpublishedEntries(site.pool())) || undefined);
   await stop();
   const orders = { open, withdrawn, signed, undecided, lostSigned, lostOpen };
@@ -272,7 +273,7 @@ describe('afterwards', () => {
       return Number(/^lastro_journal_unpublished_seconds\S* (.+)$/m.exec(metrics)?.[1]);
     };
     await transaction(site.pool(), async (tx) => {
-      // Publication waits for this lock.
+      // Holding this lock blocks publication of the journal.
       await tx.query('SELECT FROM recovery_state FOR UPDATE');
       await site
         .pool()

@@ -23,8 +23,9 @@ import { replayDeletedSchedules } from '../../reports/reports.ts';
 export type DeskReplayDeps = OutboxDeps & { readonly journal: Journal; readonly clock: () => Date };
 
 /**
- * Takes away again what a restore gave back, and lists it with what is lost. It writes only to the database and is
- * idempotent, so a process that finds the database restored runs it before it serves anything.
+ * Reapplies the revocations and restrictions that a restore undid, and returns them with the operations that
+ * were lost. It writes only to the database and is idempotent, so a process that detects a restore runs it
+ * before serving requests.
  */
 export const replayDesk = async (
   { journal, ...rest }: DeskReplayDeps,
@@ -32,7 +33,7 @@ export const replayDesk = async (
 ): Promise<Undone[]> => {
   const deps = { ...rest, db: journal.db };
   const rotations = await replayRotations(journal, backlog);
-  // Refuses a PERSON_ID_KEY that was replaced, or that is another installation's.
+  // This throws if PERSON_ID_KEY has been replaced, or belongs to another installation.
   const idOf = personIdsFromKeys(await journal.secret(), await readingSecrets(journal));
   await endRestoredSessions(journal.db);
   await replayDeletedSchedules(journal.db, backlog);
@@ -46,7 +47,10 @@ export const replayDesk = async (
   ];
 };
 
-/** Narrows again the readers of the tables of a database that awaits reconciliation. Idempotent. */
+/**
+ * Reapplies the restrictions on table readers that a restore undid, if the database awaits reconciliation.
+ * Idempotent.
+ */
 export const narrowReaders = async (
   { config, db, lake }: { config: Config; db: Db; lake: Lake },
   except?: string,
@@ -61,8 +65,9 @@ export const narrowReaders = async (
 type ProcessParts = GaugeDeps & Pick<DeskReplayDeps, 'jobs' | 'clock'> & Pick<Journal, 'db' | 'store'>;
 
 /**
- * Runs the journal in an API or worker process, and returns the function that stops it.
- * @throws ExpectedError if the process has a LINK_SECRET that the restored database had not yet seen replaced
+ * Starts publishing and replaying the recovery journal in an API or worker process, and returns a function
+ * that stops it.
+ * @throws ExpectedError if the process uses a LINK_SECRET that was replaced after the restore point
  */
 export const keepJournal = async (config: Config, parts: ProcessParts): Promise<() => Promise<void>> => {
   const { db, store, jobs, clock } = parts;
@@ -77,14 +82,14 @@ export const keepJournal = async (config: Config, parts: ProcessParts): Promise<
     keepDays: recentEntryDays(config.BACKUP_KEEP_DAYS),
     replay: async (backlog) => {
       await replayDesk({ journal, jobs, clock, sqsUrl: config.MESSAGES_SQS_URL }, backlog);
-      // Only reconciliation may commit to the archive's table, which it rolls forward.
+      // Skip the archive's table. Only reconciliation may commit to it, because it rolls that table forward.
       await withOpened(openConfiguredLake({ config, pool: db, clock }), ({ lake }) =>
         narrowReaders({ config, db, lake }, archivedOrdersTable),
       );
     },
   });
   try {
-    // The store was opened with this secret before the journal could be read.
+    // Check LINK_SECRET again: the store was opened with it before the journal could reveal a rotation.
     await openConfiguredLinks(config, db);
   } catch (error) {
     await close();

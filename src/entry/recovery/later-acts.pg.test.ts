@@ -16,7 +16,7 @@ const [headOffice, branch] = [
   { cnpj: '11222333000181', cpf: cpfNumber(5) },
   { cnpj: '11222333000262', cpf: cpfNumber(6) },
 ];
-/** Erased before and after the rotation of PERSON_ID_KEY. */
+/** The CPFs of two people, erased before and after the rotation of PERSON_ID_KEY respectively. */
 const [erasedFirst, erasedLater] = [cpfNumber(7), cpfNumber(8)];
 
 const companyOf = ({ cnpj, cpf }: typeof branch, terms: object = {}, others: object[] = []) => ({
@@ -64,7 +64,7 @@ describe('two restores to before later acts', () => {
     return response.body;
   };
 
-  /** Answers whether the prohibition applies to an order of this amount, and keeps the answer. */
+  /** Reviews whether the prohibition applies to an order of this amount, and saves the answer for reuse. */
   const review = async (amountCents: number, outcome: string): Promise<void> => {
     const { orderKey } = await area.order(reserved, amountCents);
     const path = `/v1/orders/${orderKey}/review`;

@@ -12,13 +12,13 @@ export type Reconciliation = Reconciled & {
   readonly undoneTables: readonly string[];
   /** Unreadable tables that `acceptLoss` removed from the catalog. */
   readonly droppedTables: readonly string[];
-  /** What happened after the restored time, and whether it is in effect again. */
+  /** The operations made after the restore point, and whether each has been reapplied. */
   readonly undone: readonly Undone[];
-  /** Records from which no order is decided until they are entered again or confirmed. */
+  /** The number of mandate records that block order decisions until they are entered again or confirmed. */
   readonly unconfirmedMandates: number;
 };
 
-/** A reconciliation's result for a terminal. The last line says whether it finished. */
+/** Formats a reconciliation's result for the terminal. The last line says whether it finished. */
 export const reconciliationText = (result: Reconciliation, mode: ReconcileRequest['mode']): string => {
   const { archive, erasures, tables, problems } = result;
   const references = erasures.references.length > 0 ? ` (${erasures.references.join(', ')})` : '';

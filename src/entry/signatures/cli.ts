@@ -17,7 +17,10 @@ const readPdf = async (path: string): Promise<Buffer> => {
   return readFile(path).catch(unreadable);
 };
 
-/** Validates the act, and returns its check. The database is opened only if there is an act. */
+/**
+ * Validates `--company`, `--power` and `--amount`, and returns a function that checks the signers' authority.
+ * Without those options, it returns undefined and does not open the database.
+ */
 const openAuthority = async (context: CliContext, { company, power, amount }: Options) => {
   if (company === undefined && power === undefined && amount === undefined) return undefined;
   if (company === undefined || power === undefined || amount === undefined)
@@ -55,7 +58,10 @@ const holderText = ({ holder, cpf, cnpj }: CheckedSignature): string =>
     unknown: 'no CPF, so it counts for nobody',
   })[holder];
 
-/** Names come from the file, so they must not move the cursor or start a line of their own. */
+/**
+ * Replaces control characters with spaces. Names come from the PDF, so they must not move the cursor or start
+ * a new line.
+ */
 const printable = (line: string): string => line.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, ' ');
 
 const textOf = (check: PdfCheck, authority: Authority | undefined): string =>

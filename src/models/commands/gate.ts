@@ -9,7 +9,10 @@ import type { Artefact } from '../training/artefact.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { findVersion, type Version } from '../versions/versions.ts';
 
-/** Compares a version with today's champion, unless training has. If they cannot be compared, the gate objects. */
+/**
+ * Compares a version with the current champion, unless a comparison is already stored. If the comparison
+ * fails, the promotion gate raises an objection.
+ */
 export const compareWithChampion = async (context: CliContext, version: Version): Promise<void> => {
   const pool = await context.postgres();
   const { lacksComparison, champion } = await judge(pool, version);

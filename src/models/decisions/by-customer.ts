@@ -10,7 +10,10 @@ import { loadArtefact } from '../versions/versions.ts';
 import type { Application } from './application.ts';
 import type { DecisionView } from './view.ts';
 
-/** `features` opens the lake when a version first needs it. */
+/**
+ * Dependencies of a decision by customer key. `features` opens the lake lazily, when a model version first
+ * needs it.
+ */
 export type LookupDeps = { readonly db: Db; readonly features: () => Promise<FeatureLookup> };
 
 const refuse = (violations: FieldViolation[]): never => {
@@ -20,8 +23,10 @@ const refuse = (violations: FieldViolation[]): never => {
 };
 
 /**
- * An application's variables, with the version's features if it names a customer. `snapshots`: null if none was computed.
- * @throws Problem `validation-failed` the key is invalid, or a feature was sent as well; `conflict` a table cannot be read
+ * Returns an application's variables, adding the version's features if the application names a customer.
+ * `snapshots` is null if no feature was computed.
+ * @throws Problem `validation-failed` if the key is invalid or the request also sent a feature; `conflict` if
+ * a table cannot be read
  */
 export const withFeatures = async (
   deps: LookupDeps,
@@ -48,7 +53,7 @@ export const withFeatures = async (
     return { variables: { ...variables, ...values }, snapshots };
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
-    // The engine's message may quote a value.
+    // Do not pass on the SQL engine's message, because it may quote a data value.
     const cause = /^[\w ]+ Error:/.exec(error.message)
       ? 'a query failed; `lastro model monitor` shows why'
       : error.message;
@@ -77,7 +82,10 @@ const without = (decision: DecisionView, hidden: readonly string[]): DecisionVie
   };
 };
 
-/** Decisions without the values that came from tables or columns which their area may no longer read. */
+/**
+ * Returns the decisions with values redacted if they came from tables or columns that the model's area may no
+ * longer read.
+ */
 export const withholdUnreadable = async (
   deps: LookupDeps,
   decisions: readonly DecisionView[],

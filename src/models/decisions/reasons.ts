@@ -4,10 +4,13 @@ import type { Artefact } from '../training/artefact.ts';
 
 export const maxReasons = 4;
 
-/** A variable that costs fewer points is no reason. Five points raise the odds of default by about a fifth. */
+/**
+ * The minimum points that a variable must cost to be reported as a reason. Five points raise the odds of
+ * default by about a fifth.
+ */
 export const minReasonPoints = 5;
 
-/** `text`: a sentence for the applicant, in Portuguese. */
+/** A variable that lowered the score. `text` explains it to the applicant, in Portuguese. */
 export type Reason = Part & { readonly text: string };
 
 type Wording = Artefact['variables'][string];
@@ -73,11 +76,11 @@ export type Outcome = 'approved' | 'refused' | 'pending';
 type Course = {
   readonly isApproved: boolean;
   readonly isReferred: boolean;
-  /** The answer to a review, if there is one. */
+  /** The result of the human review, or null if there is none. */
   readonly reviewed: 'upheld' | 'changed' | null;
 };
 
-/** What holds after the review, if any. */
+/** Returns a decision's final outcome, taking any review into account. */
 export const outcomeOf = ({ isApproved, isReferred, reviewed }: Course): Outcome => {
   if (isReferred && reviewed === null) return 'pending';
   return isApproved !== (reviewed === 'changed') ? 'approved' : 'refused';
@@ -89,7 +92,7 @@ export const explain = (course: Course, reasons: readonly Reason[]): string => {
   if (outcome === 'pending')
     return 'Faltam dados para uma decisão automática. O pedido será analisado por uma pessoa.';
   const result = `O pedido foi ${outcome === 'approved' ? 'aprovado' : 'recusado'}${course.reviewed ? ' após a análise de uma pessoa' : ''}.`;
-  // The model's reasons explain only its own refusal.
+  // Give the model's reasons only if the model itself refused the application.
   if (outcome === 'approved' || course.isApproved || course.isReferred) return result;
   const sentences = reasons.map(({ text }) => text).join(' ');
   return `${result} ${sentences || 'A pontuação ficou abaixo do mínimo, sem que um fator pesasse em especial.'}`;

@@ -1,15 +1,20 @@
 /**
- * What a column's name or values say about it. The proposal, the definition's check and the gate all ask here.
+ * The classification of a sensitive column. `lastro model new`, definition validation and the promotion gate
+ * all use it.
  *
- * - `protected`: sensitive data (Lei 12.414/2011, art. 3, § 3, II; LGPD, art. 5, II), or another ground of discrimination
+ * - `protected`: sensitive data (Lei 12.414/2011, art. 3, § 3, II; LGPD, art. 5, II), or another ground of
+ *   discrimination
  * - `identifying`: a model would learn the person instead of the risk
  * - `proxy`: lawful in general, but it can stand in for a protected attribute
  */
 export type Attribute = {
   readonly kind: 'protected' | 'identifying' | 'proxy';
-  /** The part of the name that says so. */
+  /** The word in the column's name that triggered the classification. */
   readonly word: string;
-  /** The definition is refused. For other protected attributes the gate objects. */
+  /**
+   * If true, a model definition that uses the column is rejected. Other protected attributes only raise an
+   * objection at the promotion gate.
+   */
   readonly isBarred: boolean;
 };
 
@@ -49,7 +54,10 @@ export const attributeOf = (name: string): Attribute | undefined => {
   return undefined;
 };
 
-/** A numeric column's values, as `numberProfileSql` counts them. `span`: null unless all are whole numbers. */
+/**
+ * Statistics of a numeric column, from `numberProfileSql`. `span` is the size of the value range, or null
+ * unless all values are integers.
+ */
 export type NumberProfile = {
   readonly count: number;
   readonly distinct: number;
@@ -62,7 +70,10 @@ export const numberProfileSql = (value: string): string =>
 
 const identifierName = /^(id|numero|num|nr|nro|codigo|cod|cd|protocolo|matricula|seq|chave)(_|$)|_id$/;
 
-/** Whole numbers that hardly repeat, although their name or their narrow range says that a measurement would. */
+/**
+ * Whether an integer column looks like an identifier: it has an id-like name and mostly distinct values, or
+ * far fewer repeats than chance would give in its range.
+ */
 export const isIdentifier = (name: string, { count, distinct, span }: NumberProfile): boolean => {
   if (span === null) return false;
   if (identifierName.test(name)) return distinct > count / 2 && distinct > 20;

@@ -19,7 +19,10 @@ import {
 } from './join-sql.ts';
 import { isValidKeySql, keySql } from './key-sql.ts';
 
-/** Decisions show features to the model's area, so they are read with that area's rights. The key only finds rows. */
+/**
+ * Builds the query for a feature table. It runs with the permissions of the model's area, because decisions
+ * show the features to that area. The key is used only to find rows.
+ */
 export const sourceQuery = (features: Features, area: string): Omit<Query, 'part'> => ({
   sql: sourceSql(features),
   area,
@@ -27,7 +30,11 @@ export const sourceQuery = (features: Features, area: string): Omit<Query, 'part
   key: { name: features.key },
 });
 
-/** @throws ExpectedError the area may not read the table, a value reads a personal column, or a column does not fit */
+/**
+ * Reads a feature table and validates its column types.
+ * @throws ExpectedError if the area may not read the table, a value reads a personal column, or a column has
+ * the wrong type
+ */
 export const readSource = async (
   deps: QueryDeps,
   features: Features,
@@ -49,7 +56,10 @@ export type FeatureUse = {
 /** The column that marks the rows without a valid key. */
 export const lacksKey = '_sem_chave';
 
-/** A larger share of invalid keys points to a wrong column or `keyType`, and would distort the missing-value bins. */
+/**
+ * The maximum share of invalid customer keys. More suggests a wrong column or `keyType`, and would distort
+ * the missing-value bins.
+ */
 const maxInvalidShare = 0.05;
 
 const requireMostKeys = async ({ session }: QueryDeps, customer: string, keyType = 'cpf'): Promise<void> => {
@@ -66,9 +76,9 @@ const requireMostKeys = async ({ session }: QueryDeps, customer: string, keyType
 };
 
 /**
- * Replaces the customer's key of each row with their features, as known `at` an instant, or else at its `data_proposta`.
- * A row without a valid key gets no values, and `lacksKey` is true.
- * @throws ExpectedError the key or the date has a wrong type, or too many applications have no valid key
+ * Replaces each row's customer key with that customer's features, as known at `at`, or else at the row's
+ * `data_proposta`. A row without a valid key gets null features, and its `lacksKey` column is true.
+ * @throws ExpectedError if the key or the date has the wrong type, or too many applications have no valid key
  */
 export const addFeatures = async (
   deps: QueryDeps,
@@ -105,7 +115,7 @@ export const addFeatures = async (
     .map((name) => `CASE WHEN NOT ${lacksKey} THEN ${name} END AS ${name}`);
   const joined = `(SELECT * REPLACE (${values.join(', ')}) FROM ${joinFeatures('clientes', sources, at)})`;
   if (at) return { relation: joined, columns: await columnsOf(session, joined) };
-  // Training reads its applications several times.
+  // Materialise the join, because training reads its applications several times.
   await session.connection.run(`CREATE OR REPLACE TABLE com_variaveis AS FROM ${joined}`);
   return { relation: 'com_variaveis', columns: await columnsOf(session, 'com_variaveis') };
 };

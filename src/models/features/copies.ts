@@ -8,7 +8,7 @@ import type { Features } from './declaration.ts';
 import type { FeatureSource } from './join-sql.ts';
 import { keySql } from './key-sql.ts';
 
-/** A feature table as it is now. `signature` changes with its rows, its columns and its policy. */
+/** The current state of a feature table. `signature` changes whenever its rows, columns or policy change. */
 export type TableState = {
   readonly features: Features;
   readonly area: string;
@@ -24,7 +24,10 @@ type Copy = {
   isRetired: boolean;
 };
 
-/** A copy that nobody uses is dropped, so that it holds neither memory nor the rows of erased people. */
+/**
+ * Idle time after which a cached table copy is dropped, so that it retains neither memory nor the rows of
+ * erased people.
+ */
 const idleMs = 10 * 60_000;
 
 /**
@@ -84,7 +87,10 @@ export const openCopies = async (deps: QueryDeps, log: Log) => {
     for (const [id, { usedAt }] of copies) if (Date.now() - usedAt > idleMs) retire(id);
   }, 60_000).unref();
   return {
-    /** One customer's rows, valid until `held` is disposed of. The relation takes the key as its parameter `$1`. */
+    /**
+     * Returns one customer's rows, valid until `held` is disposed of. The relation takes the customer's key
+     * as parameter `$1`.
+     */
     rowsOf: async (
       state: TableState,
       customer: string,
@@ -101,7 +107,7 @@ export const openCopies = async (deps: QueryDeps, log: Log) => {
       }
       return source;
     },
-    /** Resolves when the copies that were begun are ready. */
+    /** Resolves when all table copies in progress are ready. */
     settled: (): Promise<void> => work,
     close: async (): Promise<void> => {
       clearInterval(sweeper);

@@ -15,7 +15,7 @@ const value = z.strictObject({
   /** Instead of `latest`: an aggregate of `column` over the rows of a window. `count` needs no column. */
   aggregate: z.enum(['count', 'sum', 'avg', 'min', 'max']).optional(),
   column: column.optional(),
-  /** The window: the day of the application and this many days before it, in São Paulo. */
+  /** The aggregation window: the day of the application and this many days before it, in São Paulo time. */
   days: days.optional(),
   /** Aggregates only the rows in which each of these columns has one of the values. */
   where: z.record(column, z.union([constant, z.array(constant).min(1)])).optional(),
@@ -30,9 +30,15 @@ export const featuresSchema = z.strictObject({
   key: column,
   /** A `cpf` (default) or `cnpj` matches with or without punctuation and leading zeros. An `id` matches as text. */
   keyType: z.enum(['cpf', 'cnpj', 'id']).optional(),
-  /** The column that says when the bank came to know a row. A date counts from the end of that day. */
+  /**
+   * The column with the time at which a row became known to the bank. A date without a time means the end of
+   * that day.
+   */
   knownAt: column,
-  /** The column with the time that a row describes. It decides which row is the latest, its age and its windows. Default: `knownAt`. */
+  /**
+   * The column with a row's event time, which determines the latest row, its age and the windows it falls in.
+   * Default: `knownAt`.
+   */
   eventAt: column.optional(),
   /** If the customer's latest row is older than this, the values are missing. Required for `latest`. */
   maxAgeDays: days.optional(),
@@ -72,7 +78,7 @@ const valueError = (
     : undefined;
 };
 
-/** What the schema cannot check. */
+/** Returns the errors in a feature declaration that the schema cannot detect. */
 export const featureErrors = (features: Features): string[] => {
   const { key, knownAt, eventAt = knownAt, values } = features;
   const readsKey = [knownAt, eventAt, ...valueColumns(features)].some(
@@ -102,7 +108,7 @@ export const defineFeatures = (features: Features): Features => {
   );
 };
 
-/** The tables and values that these variables need. */
+/** Filters feature declarations down to the tables and values that the given variables need. */
 export const featuresFor = (all: readonly Features[], variables: readonly string[]): Features[] =>
   all
     .map((each) => ({

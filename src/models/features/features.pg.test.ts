@@ -27,7 +27,8 @@ const [hourMs, dayMs] = [3_600_000, 86_400_000];
 const iso = (ms) => new Date(ms).toISOString();
 const dayOf = (ms) => iso(ms - 3 * hourMs).slice(0, 10);
 const punctuated = (cpf) => cpf.replace(/(...)(...)(...)(..)/, '$1.$2.$3-$4');
-// Around midnight in São Paulo and in UTC.
+// Application times that include midnight in São Paulo and a time just after midnight UTC, to test day
+// boundaries.
 const instants = ['2025-01-31T22:00:00-03:00', '2025-02-01T00:00:00-03:00', '2025-02-10T12:00:00-03:00'].map(
   Date.parse,
 );
@@ -46,13 +47,14 @@ const customers = Array.from({ length: 2_400 }, (_, id) => {
       chegada: dayOf(at - Math.floor(draw() * 19) * dayMs),
       nota: Math.round(900 - 600 * risk),
     },
-    // It describes the day before the application, and arrived after the default.
+    // This report describes the day before the application but arrived after the default, so using it would
+    // leak the outcome.
     { referencia: dayOf(at - dayMs), chegada: dayOf(at + 100 * dayMs), nota: mau ? 100 : 950 },
   ];
   return { id, cpf: cpfOf(id * 7_919 + 1_000), at, mau, events, reports };
 });
 
-/** The features as the guide describes them. */
+/** A reference implementation of the features, written from the documentation. */
 const expected = ({ events, reports }, at) => {
   const [known] = reports
     .filter(({ chegada }) => chegada < dayOf(at))

@@ -19,7 +19,7 @@ export const sourceSql = (features: Features): string => {
   const { table, key, knownAt, eventAt = knownAt } = features;
   const columns = [
     `${keySql(quoteName(key), features)} AS _cliente`,
-    // No values, but the key's type.
+    // This column is always null, and only exposes the key's original type.
     `CASE WHEN false THEN ${quoteName(key)} END AS _tipo_chave`,
     `${quoteName(knownAt)} AS _conhecido`,
     `${quoteName(eventAt)} AS _evento`,
@@ -32,7 +32,10 @@ const numeric = /INT|DOUBLE|FLOAT|DECIMAL/;
 const textual = /^(VARCHAR|UUID|DATE)$/;
 const withZone = 'TIMESTAMP WITH TIME ZONE';
 
-/** @throws ExpectedError a column has a type that its use does not allow */
+/**
+ * Validates the column types of a feature table.
+ * @throws ExpectedError if a column's type does not suit its use
+ */
 export const requireTypes = ({ features, columns }: FeatureSource): void => {
   const { table, key, knownAt, eventAt = knownAt, values } = features;
   const expect = (name: string, type = '', pattern: RegExp, what: string): void => {
@@ -63,7 +66,7 @@ export const requireTypes = ({ features, columns }: FeatureSource): void => {
 export const instantSql = (column: string, type: string): string =>
   type === withZone ? column : `(CAST(${column} AS TIMESTAMP) AT TIME ZONE ${zone})`;
 
-/** A source in which a row without `eventAt` describes the time at which it became known. */
+/** Returns the source with each null `eventAt` replaced by the row's `knownAt`. */
 export const withEventTimes = (source: FeatureSource): FeatureSource => {
   const { features, relation, columns } = source;
   if (features.eventAt === undefined) return source;
@@ -75,7 +78,10 @@ export const withEventTimes = (source: FeatureSource): FeatureSource => {
   };
 };
 
-/** Conditions on a row's times. The instant is converted to each column's type, so that no row needs a conversion. */
+/**
+ * Builds the SQL conditions on a row's time columns. The instant is cast to each column's type, which avoids
+ * a cast per row.
+ */
 const timeConditions = ({ columns }: FeatureSource, instant: string, bound: (sql: string) => string) => {
   const local = `(${instant} AT TIME ZONE ${zone})`;
   const today = `CAST(${local} AS DATE)`;
@@ -89,7 +95,7 @@ const timeConditions = ({ columns }: FeatureSource, instant: string, bound: (sql
     const first = `(${today} - ${days})`;
     return bound(columns.get('_evento') === withZone ? instantSql(first, 'DATE') : first);
   };
-  // A row that is dated today may have arrived after the application.
+  // Exclude rows whose `knownAt` date is the application's day, because they may have arrived after it.
   return { isKnown: `${upTo('_conhecido', '<')} AND ${upTo('_evento', '<=')}`, since };
 };
 
@@ -107,7 +113,7 @@ const aggregateSql = (
   if (column === undefined) return `count(*) ${filter}`;
   const name = quoteName(column);
   if (aggregate !== 'sum' && aggregate !== 'avg') return `${aggregate}(${name}) ${filter}`;
-  // A sum of doubles depends on the order of the rows.
+  // Sum as DECIMAL, because a floating-point sum depends on the order of the rows.
   const exact = /DOUBLE|FLOAT/.test(columns.get(column) ?? '') ? `TRY_CAST(${name} AS DECIMAL(38, 9))` : name;
   const sum = `CAST(sum(${exact}) ${filter} AS DOUBLE)`;
   return aggregate === 'sum' ? `coalesce(${sum}, 0)` : `${sum} / count(${exact}) ${filter}`;
@@ -119,7 +125,8 @@ const valuesSql = (
   fixed: (sql: string) => string,
 ): string[] => {
   const { values, maxAgeDays: tableAge } = source.features;
-  // Equal times are decided by each column alone, because a version computes fewer values than its training did.
+  // Break ties in time by this column alone. A trained version computes fewer features than its training did,
+  // so the result must not depend on the others.
   const latestOf = (column: string): string =>
     `(max(struct_pack(_evento, _conhecido, ${quoteName(column)}))).${quoteName(column)}`;
   return Object.entries(values).map(([name, value]) => {
@@ -134,7 +141,9 @@ const valuesSql = (
   });
 };
 
-/** At one instant for all customers, a table is aggregated by itself. */
+/**
+ * Builds the SQL for features at one instant shared by all customers, which needs no join before aggregating.
+ */
 const atOneInstant = (source: FeatureSource, at: Date): string => {
   const same = (sql: string): string => sql;
   const { isKnown, since } = timeConditions(source, `TIMESTAMPTZ ${quoteText(at.toISOString())}`, same);
@@ -151,8 +160,8 @@ const atEachInstant = (source: FeatureSource, customers: string): string => {
 };
 
 /**
- * The relation `customers` with a column for each feature, as it was known `at` an instant, or else at each row's
- * `_instante`. `customers` has the key in `_cliente`, which the result omits.
+ * Returns SQL that adds a column for each feature to the relation `customers`, as known at `at`, or else at
+ * each row's `_instante`. `customers` has the key in `_cliente`, which the result omits.
  */
 export const joinFeatures = (customers: string, sources: readonly FeatureSource[], at?: Date): string => {
   const keys = at ? ['_cliente'] : ['_cliente', '_instante'];

@@ -2,16 +2,16 @@ import type { Features } from './declaration.ts';
 
 type Keyed = Pick<Features, 'keyType'>;
 
-/** What `plainDocument` removes, in DuckDB's syntax. */
+/** A DuckDB regular expression for the punctuation that `plainDocument` removes. */
 const punctuation = String.raw`[\s\p{Z}./\x{2010}-\x{2015}\x{200b}\x{feff}-]`;
 
-/** A customer's key in the form that is joined on; null if the text cannot be one. */
+/** Returns SQL that normalises a customer's key for joins. It yields null if the text cannot be a key. */
 export const keySql = (sql: string, { keyType = 'cpf' }: Keyed): string => {
   const text = `CAST(${sql} AS VARCHAR)`;
   if (keyType === 'id') return `nullif(trim(${text}), '')`;
   const plain = `regexp_replace(${text}, '${punctuation}', '', 'g')`;
   if (keyType === 'cnpj') return `nullif(ltrim(upper(${plain}), '0'), '')`;
-  // The usual spellings are read without the regular expression, which costs more than the scan.
+  // Fast path for the usual CPF formats. It avoids the regular expression, which costs more than the scan.
   const usual = `CASE WHEN contains(${text}, '.') THEN replace(replace(${text}, '.', ''), '-', '') ELSE ${text} END`;
   // Without its punctuation, a CNPJ with leading zeros can equal somebody's CPF.
   const isCnpj = `regexp_matches(${text}, '/[0-9]{4}')`;
@@ -25,7 +25,10 @@ const checkDigitSql = (length: number, term: (fromRight: number) => string): str
 export const cpfDigitSql = (digits: string, length: 9 | 10): string =>
   checkDigitSql(length, (at) => `${digits} // ${10 ** at} % 10 * ${at + 2}`);
 
-/** Whether a result of `keySql` is valid, as `readDocument` judges a request's key. Never null. */
+/**
+ * Returns SQL that tests whether a result of `keySql` is valid, by the same rules as `readDocument`. It never
+ * yields null.
+ */
 export const isValidKeySql = (key: string, { keyType = 'cpf' }: Keyed): string => {
   if (keyType === 'id') return `(${key} IS NOT NULL)`;
   if (keyType === 'cpf')

@@ -18,11 +18,15 @@ type Version = Pick<Artefact, 'area' | 'card' | 'features'>;
 export type LookedUp = { readonly values: Person; readonly snapshots: Readonly<Record<string, string>> };
 
 export type FeatureLookup = {
-  /** @throws ExpectedError a table is missing or does not fit, or the version's area may not read it */
+  /**
+   * Computes one customer's features as known at `at`.
+   * @throws ExpectedError if a table is missing or has the wrong columns, or the version's area may not read
+   * it
+   */
   readonly valuesOf: (version: Version, customer: string, at: Date) => Promise<LookedUp>;
   /** The version's features that its area may no longer read. */
   readonly unreadable: (version: Version) => Promise<string[]>;
-  /** Resolves when the tables that were asked for are copied, and lookups are fast. */
+  /** Resolves when sorted copies of the requested tables are ready, after which lookups are fast. */
   readonly settled: () => Promise<void>;
   readonly close: () => Promise<void>;
 };

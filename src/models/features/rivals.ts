@@ -5,7 +5,7 @@ import { type Features, featureNames, featuresFor } from './declaration.ts';
 
 type Defining = { readonly features?: readonly Features[] | undefined };
 
-/** The parts of a version that name its variables. */
+/** The parts of a model version that refer to its variables by name. */
 export type Rival = Defining & { readonly card: Scorecard; readonly onnx?: OnnxModel };
 
 /** The features of a version that another definition computes differently under the same name. */
@@ -19,14 +19,20 @@ export const redefinedFeatures = (
       !isDeepStrictEqual(featuresFor(features, [name]), featuresFor(others, [name])),
   );
 
-/** The features of a definition, with those that a version defines differently replaced by the version's own. */
+/**
+ * Returns the declared features, substituting the version's own definition for any feature that it defines
+ * differently.
+ */
 export const withFeaturesOf = (declared: readonly Features[], version: Defining): Features[] => {
   const own = redefinedFeatures(version, { features: declared });
   const kept = featureNames(declared).filter((name) => !own.includes(name));
   return [...featuresFor(declared, kept), ...featuresFor(version.features ?? [], own)];
 };
 
-/** Starts the name of a rival's own feature. No declared name has a space. */
+/**
+ * The prefix for the renamed features of a version under comparison. Declared names have no spaces, so it
+ * cannot collide.
+ */
 const prefix = 'rival ';
 
 /** The features that `asRival` renamed. */
@@ -37,8 +43,8 @@ export const rivalFeatures = ({ features = [] }: Defining): Features[] =>
   );
 
 /**
- * A version to be scored beside another definition. The features that the two define differently are renamed, so that
- * each is judged on the values that it would decide by.
+ * Prepares a model version to be scored alongside another definition. Features that the two define
+ * differently are renamed, so that each is evaluated on the values it would use in production.
  */
 export const asRival = <Version extends Rival>(version: Version, beside: Defining): Version => {
   const redefined = redefinedFeatures(version, beside);

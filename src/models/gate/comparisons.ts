@@ -6,9 +6,9 @@ import { type Backtest, backtest, comparisonCells } from '../training/evaluation
 import { gatherPeople, type PeopleDeps } from '../training/people.ts';
 import { loadArtefact, readProvenance, type Version } from '../versions/versions.ts';
 
-/** Two versions on the same applicants: those that the later one was evaluated on. */
+/** A comparison of two model versions on the applicants that the later one was evaluated on. */
 export type Pairing = {
-  /** Null: the newest matured months lack good or bad outcomes. */
+  /** The AUC comparison, or null if the newest matured months lack good or bad outcomes. */
   readonly ranking: Comparison | null;
   readonly backtests: readonly [Backtest | null, Backtest | null];
 };
@@ -58,7 +58,10 @@ export const readPairing = async (
   return pairing && first > second ? reversed(pairing) : pairing;
 };
 
-/** Compares two stored versions on the later one's snapshots. @throws ExpectedError those lack a variable of the earlier one */
+/**
+ * Compares two stored versions on the later one's snapshots, and stores the result.
+ * @throws ExpectedError if the snapshots lack a variable of the earlier version
+ */
 export const compareStored = async (
   deps: PeopleDeps & { readonly pool: Db },
   one: Version,

@@ -1,17 +1,20 @@
 import { applicationsOf, approvalRate } from '../report/statistics.ts';
 import { otherSegment, type Segment, type Validation } from '../training/validation.ts';
 
-/** A smaller segment's approval rate is too uncertain to be the reference, or to be flagged. */
+/**
+ * The minimum applications in a segment. Below this, its approval rate is too uncertain to be the reference
+ * or to be flagged.
+ */
 const minSegment = 50;
 
-/** The four-fifths rule. */
+/** The minimum ratio between two segments' approval rates, from the four-fifths rule for adverse impact. */
 const minRatio = 0.8;
 
 export type SegmentApproval = Segment & {
   readonly rate: number;
   /** The segment's approval rate divided by the highest of its group; undefined for a small segment. */
   readonly ratio: number | undefined;
-  /** The ratio is below four fifths, and the rates differ by more than three standard errors. */
+  /** True if the ratio is below four fifths and the rates differ by more than three standard errors. */
   readonly isAdverse: boolean;
 };
 

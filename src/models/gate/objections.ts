@@ -14,12 +14,14 @@ import { gate } from './gate.ts';
 import { variableObjections } from './variables.ts';
 
 export type Candidacy = {
-  /** The candidate model, with the cut-off that it would decide by. */
+  /** The candidate model, with the cut-off that it would use. */
   readonly artefact: Artefact;
   readonly declaration: ModelDeclaration;
   readonly evaluation: Evaluation;
   readonly validation: Validation | undefined;
-  /** The champion, then the candidate. Undefined without a champion. */
+  /**
+   * The comparison of the champion (first) with the candidate (second). Undefined if there is no champion.
+   */
   readonly pairing: Pairing | undefined;
 };
 
@@ -30,7 +32,7 @@ const cutOffObjections = ({ approve: { from, maxProbability } }: Artefact): stri
       ]
     : [];
 
-/** Everything that the gate has against a version; none means that it passes. */
+/** Returns all of the promotion gate's objections to a version. An empty list means that it passes. */
 export const objectionsTo = ({
   artefact,
   declaration,
@@ -54,11 +56,14 @@ export type Verdict = {
   /** The champion that the version would replace, if there is one. */
   readonly champion: number | undefined;
   readonly pairing: Pairing | undefined;
-  /** The two have not been compared, which is one of the objections. */
+  /** True if the version has not been compared with the champion, which is itself an objection. */
   readonly lacksComparison: boolean;
 };
 
-/** Earlier releases kept only the outcome of the comparison at training, as one of these objections. */
+/**
+ * Matches the objections that come from a comparison with the champion. Earlier releases stored only these,
+ * not the comparison itself.
+ */
 const comparisonWording = /than the champion|no good or no bad/;
 
 /** Evaluates the gate now, against the current champion. It reads only the database. */

@@ -17,13 +17,18 @@ const leakEvidence = ({ value, bins }: Characteristic): string | undefined => {
   return isCertain ? 'nearly everybody in one bin defaulted' : undefined;
 };
 
-/** Whether a variable's name, or that of a column that it is computed from, suggests a protected attribute. */
+/**
+ * Whether the name of a variable, or of a column that it is computed from, suggests a protected attribute.
+ */
 const looksProtected = (variable: string, features: readonly Features[]): boolean =>
   [variable, ...featuresFor(features, [variable]).flatMap(valueColumns)].some(
     (name) => attributeOf(name.toLowerCase())?.kind === 'protected',
   );
 
-/** Objections to what a version is made of: leaked, identifying, duplicated, protected, empty or unlabelled variables. */
+/**
+ * Returns the gate's objections to a version's variables: those that leak the outcome, identify people, or
+ * are duplicated, protected, empty or unlabelled.
+ */
 export const variableObjections = (
   { card, algorithm = 1 }: Artefact,
   { variables, features = [] }: Pick<ModelDeclaration, 'variables' | 'features'>,
@@ -58,7 +63,7 @@ export const variableObjections = (
   for (const { variable, excluded } of candidates)
     if (excluded === 'empty')
       objections.push(`${variable} is empty in every row: check the keys of its join, or remove it`);
-    // A count or a sum that matches no row is zero, not empty.
+    // A count or sum that matches no row is zero rather than null, so a failed join shows up as a constant.
     else if (excluded === 'constant' && featureNames(features).includes(variable))
       objections.push(
         `${variable} has the same value in every row: check its key, dates and \`where\`, or remove it`,

@@ -1,7 +1,10 @@
-/** Writes a number of an objection with a decimal comma. */
+/** Formats a number from an objection with a decimal comma. */
 const comma = (number = ''): string => number.replace('.', ',');
 
-/** The gate's objections in Portuguese. Stored versions keep the wording of their release. */
+/**
+ * Portuguese translations of the gate's objections. The patterns also match older wordings, because stored
+ * versions keep the text of their release.
+ */
 const patterns: readonly (readonly [RegExp, (...parts: string[]) => string])[] = [
   [
     /^it (?:saw|was trained on) (\d+) bad outcomes; (?:expected|at least) (\d+)/,

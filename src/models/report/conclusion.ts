@@ -7,7 +7,10 @@ import type { Evaluation } from '../training/evaluation.ts';
 import type { Validation } from '../training/validation.ts';
 import { type Html, html, table } from './html.ts';
 
-/** What a reader needs first: the gate's verdict of today, the performance, and what the cut-off means. */
+/**
+ * Renders the report's opening summary: the gate's current verdict, the model's performance, and the default
+ * probability at its cut-off.
+ */
 export const conclusion = (
   { objections }: Verdict,
   { auc, aucError, people, bad, recent }: Evaluation,
@@ -47,7 +50,9 @@ export const championComparison = ({ champion, pairing }: Verdict): Html => {
   )}<p>Diferença de AUC: ${decimal(ranking.difference, 3)} ± ${decimal(ranking.error, 3)} (DeLong), sobre as mesmas propostas, fora do treino de ambas.</p>`;
 };
 
-/** Two-sided critical values of the normal distribution. */
+/**
+ * Returns the significance level of a z-score, using two-sided critical values of the normal distribution.
+ */
 const significance = (z: number): string =>
   Math.abs(z) > 3.291
     ? '< 0,001'

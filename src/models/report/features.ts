@@ -12,7 +12,10 @@ const valueWords = ({ latest, aggregate, column, days, where = {} }: FeatureValu
   return `${aggregates[aggregate]} de ${column ?? 'linhas'} em ${days} dias${conditions.join('')}`;
 };
 
-/** How each feature is computed. A validator needs `knownAt` to rule out information from the future. */
+/**
+ * Renders a table of how each feature is computed. It includes `knownAt`, so that a model validator can rule
+ * out look-ahead bias.
+ */
 export const featureTable = ({ features }: Pick<Artefact, 'features'>): Html | undefined =>
   features &&
   html`<h3>Variáveis calculadas a partir do lake</h3>${table(

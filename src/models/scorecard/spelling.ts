@@ -3,14 +3,20 @@ import { cleanText, readBooleanWord } from '../../platform/columns/read.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { type Characteristic, namedCategories, type Person, pointsOf, type Scorecard } from './scorecard.ts';
 
-/** A category without case, accents and padding. Training merges the texts that fold alike; '' is a missing value. */
+/**
+ * Normalises a category's case, accents and whitespace. Training merges texts that normalise alike; '' is a
+ * missing value.
+ */
 export const fold = (text: string): string =>
   cleanText(text).normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().replaceAll(/\s+/g, ' ').trim();
 
-/** SQL for a text without case, accents and padding. */
+/** Returns SQL that lower-cases a text, strips its accents and trims it. */
 export const foldSql = (text: string): string => `lower(strip_accents(trim(${text})))`;
 
-/** Also without word separators and the zeros around a whole number. Too loose for merging what training saw. */
+/**
+ * Like `fold`, but also drops word separators, and an integer's leading zeros and zero decimals. Too loose
+ * for merging categories in training.
+ */
 const looseKey = (text: string): string =>
   fold(text)
     .replaceAll(/(?<=\p{L})[-_ ]+(?=\p{L})/gu, '')
@@ -28,7 +34,8 @@ const newReader = (characteristic: Characteristic): CategoryReader => {
   return (text) => {
     if (exact.has(text)) return text;
     for (const { key, texts } of indexes) {
-      // Earlier algorithms kept spellings apart. A new one gets the worst of them.
+      // Models from earlier algorithms treat spellings as separate categories. An unseen spelling maps to the
+      // lowest-scoring of them.
       const worst = texts
         .get(key(text))
         ?.reduce((one, next) =>
@@ -42,7 +49,10 @@ const newReader = (characteristic: Characteristic): CategoryReader => {
 
 const readers = new WeakMap<Characteristic, CategoryReader>();
 
-/** A value as the training data spell it. Blank text is null, and an unknown category is only trimmed. */
+/**
+ * Maps a value to its spelling in the training data. Blank text becomes null, and an unknown category is only
+ * trimmed.
+ */
 const readValue = (
   characteristic: Characteristic,
   value: Person[string],
@@ -55,11 +65,14 @@ const readValue = (
   return category === String(value) ? value : category;
 };
 
-/** The variables that a card reads, and no others, as the training data spell them. */
+/** Returns only the variables that a scorecard uses, mapped to their spellings in the training data. */
 export const readPerson = ({ characteristics }: Scorecard, person: Person): Person =>
   Object.fromEntries(characteristics.map((each) => [each.variable, readValue(each, person[each.variable])]));
 
-/** The card with the spellings that occur in a relation, so that its SQL reads the rows as `readPerson` does. */
+/**
+ * Returns the scorecard with a mapping for each spelling found in a relation, so that its SQL interprets rows
+ * as `readPerson` does.
+ */
 export const withSpellings = async (
   connection: DuckDBConnection,
   card: Scorecard,

@@ -32,17 +32,24 @@ export const requireColumns = (part: string, columns: Columns, needed: readonly 
 
 export type Rights = {
   readonly area: string;
-  /** Whether the area's tokens will see the values. Then only tables that they may read are open. */
+  /**
+   * Whether the values will be shown to the area's users. If so, the query may read only tables that the area
+   * may read.
+   */
   readonly isForArea?: boolean;
-  /** The one personal column that may be read, as it is or as NULL. `onRead` is called if it is personal. */
+  /**
+   * The only personal column that the query may read, either unmasked or as NULL (`isHidden`). `onRead` is
+   * called if the column is in fact personal.
+   */
   readonly key?: { readonly name: string; readonly isHidden?: boolean; readonly onRead?: () => void };
 };
 
 type Guard = ReturnType<typeof guardTables>;
 
 /**
- * A model sees the rows of its area, and no personal column: it would learn persons, and decide by them. Its own SQL may
- * read tables that are for administrators, since whoever declares a model has the files of this machine.
+ * Restricts a model's queries to the rows of its area and to non-personal columns, so that it cannot learn or
+ * decide by identity. A model's own SQL may read administrator-only tables, because its author already has
+ * access to this machine's files.
  */
 export const modelGuard =
   (policies: Policies, { area, isForArea = false, key }: Rights): Guard =>
@@ -82,7 +89,10 @@ export type QueryOptions = {
 
 export const partFile = ({ folder }: DuckSession, part: string): string => join(folder, `${part}.parquet`);
 
-/** Runs a model's SQL with the model's rights, into the file `part`. */
+/**
+ * Runs a model's SQL with the model's permissions, and writes the result to a Parquet file named after
+ * `query.part`.
+ */
 export const readQuery = async (
   { engine, policies, session }: QueryDeps,
   query: Query,

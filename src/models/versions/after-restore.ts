@@ -23,7 +23,10 @@ type Dated<Shape extends z.ZodType> = z.output<Shape> & { at: string };
 
 const change = { by: 'lastro', reason: 'reapplied after a restore' };
 
-/** Goes back to a former champion if the lost history left the current one for it. Returns the champion. */
+/**
+ * Reapplies a rollback to a former champion if a restore lost it. Returns the version id of the resulting
+ * champion.
+ */
 const replayRollback = async (
   deps: ReplayDeps,
   tx: Tx,
@@ -42,7 +45,7 @@ const replayRollback = async (
   const target = later.findLast(
     ({ versionId, at }) => depthOf(versionId) >= 0 && new Date(at) > current.from,
   );
-  // One step at a time, or the next rollback would lead back to the current champion.
+  // Roll back one step at a time. Otherwise the next rollback would return to the current champion.
   const steps = target ? stack.slice(depthOf(target.versionId), -1).toReversed() : [];
   for (const version of steps)
     await promote(deps, tx, version, { ...change, at: deps.clock(), despiteObjections: true });
@@ -50,8 +53,9 @@ const replayRollback = async (
 };
 
 /**
- * Raises a cut-off to the lost one, unless it was set since: that of its version, or the champion's if the promotion of
- * its version was lost too and it was the last champion. Returns whether the lost one applies now.
+ * Reapplies a raised cut-off that a restore lost, unless the cut-off was set again since. It applies to its
+ * own version, or to the champion if that version was the last champion and its promotion was lost too.
+ * Returns whether the lost cut-off is now in effect.
  */
 const replayCutOff = async (
   { clock }: ReplayDeps,
@@ -79,8 +83,8 @@ const replayCutOff = async (
 };
 
 /**
- * Reapplies rollbacks and raised cut-offs. Promotions and lowered cut-offs grant something, and are only listed.
- * Idempotent.
+ * Reapplies the rollbacks and raised cut-offs that a restore lost. Promotions and lowered cut-offs could
+ * grant more credit, so they are only listed. Idempotent.
  */
 export const replayModels = async (deps: ReplayDeps, backlog: Backlog): Promise<Undone[]> => {
   const champions = Map.groupBy(entriesOf(backlog, 'model.champion', championEntry), ({ model }) => model);

@@ -1,6 +1,6 @@
 import { useApiQuery } from '../../parts/api-query.ts';
 import { type Names, templateNames } from './mandate-words.ts';
 
-/** The wording of the standard clauses, for `ruleWords`. */
+/** Returns the wording of the standard clause templates, which `ruleWords` uses to describe rules. */
 export const useClauseNames = (): Names =>
   templateNames(useApiQuery('GET /v1/mandates/templates').data?.items ?? []);

@@ -1,7 +1,10 @@
 import { ApiProblem, problemOf } from '../../api/problem.ts';
 import { useAction } from '../../parts/action.ts';
 
-/** An action that saves a generated file. Unlike a link, it shows a refusal on the page instead of saving it. */
+/**
+ * Returns an action that downloads a generated file. Unlike a link, it shows an error response on the page
+ * instead of saving it as a file.
+ */
 export const useDownload = () =>
   useAction(async (path: string, query: Record<string, string>) => {
     const response = await fetch(`${path}?${new URLSearchParams(query)}`, {

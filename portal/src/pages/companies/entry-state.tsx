@@ -11,7 +11,7 @@ const stateWords = {
   expired: { tone: 'bad', word: 'Vencido' },
 } as const;
 
-/** Says why an entry is not simply in force, and announces a revocation that is still ahead. */
+/** Shows an entry's state unless it is simply in force, and the time of any scheduled revocation. */
 const EntryState = ({ state, revokedAt, doubt }: MandateEntryState) => {
   const when = revokedAt && `${day(revokedAt)}, às ${time(revokedAt)}`;
   if (state === 'revoked') return <StateWord tone="off">Revogada em {when}</StateWord>;
@@ -37,7 +37,10 @@ export const EntryTerm = ({ state }: { state: MandateEntryState | undefined }) =
     </>
   );
 
-/** List items for rules or approvals, each with its state. Entries that say the same appear once. */
+/**
+ * Renders rules or approvals as list items, each with its state. Entries with the same text and state appear
+ * once.
+ */
 export const EntryLines = ({
   words = [],
   states,
@@ -58,7 +61,9 @@ export const EntryLines = ({
     </li>
   ));
 
-/** What a lapse does to the company's quorum. `losesQuorum` is null if that is not known. */
+/**
+ * Shows how an entry's expiry affects the company's quorum. `losesQuorum` is null if the effect is unknown.
+ */
 export const AfterLapse = ({ kind, losesQuorum }: { kind: string; losesQuorum: boolean | null }) => {
   if (kind === 'approval' || kind === 'kept_answer')
     return <span className="soft">Ordens vão para revisão</span>;

@@ -4,7 +4,7 @@ import { count, counted, money } from '../../format.ts';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 
-/** The open orders that a change decides again once it is approved. */
+/** Lists the open orders that will be re-evaluated once a mandate change is approved. */
 export const OpenOrders = ({
   openOrders: { total, items },
   names,

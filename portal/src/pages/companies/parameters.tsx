@@ -65,7 +65,7 @@ const valueWords = (name: string, value: unknown, names: Names): string => {
   return texts.map((text) => names[text] ?? valueNames[text] ?? text).join(', ') || 'Nenhum';
 };
 
-/** Every parameter that a change alters, including those that it only omits. */
+/** Lists every parameter that a change alters, including those altered by being omitted. */
 export const Parameters = ({ preview, names }: { preview: MandatePreview; names: Names }) => {
   const side = (label: string, which: 'before' | 'after') => ({
     name: label,

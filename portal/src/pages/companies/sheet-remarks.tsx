@@ -72,7 +72,10 @@ const wordingOf = (question: Question): { label: string; options: Option[] } => 
 const keyOf = (question: Question): string =>
   `${question.about} ${'title' in question ? question.title : ''}`;
 
-/** What the file leaves open. Choosing another sheet drops the other answers, which were about the first. */
+/**
+ * Asks the user how to read the ambiguous parts of a spreadsheet. Choosing another sheet clears the other
+ * answers, which applied to the previous sheet.
+ */
 export const Questions = ({
   open,
   choices,
@@ -168,7 +171,7 @@ const Listed = ({ tone, title, texts }: { tone: 'bad' | 'warn' | 'off'; title: s
     </Notice>
   );
 
-/** The errors of a sheet, the rows to check, and what the reader assumed. */
+/** Shows a spreadsheet's errors, the rows to check, and the assumptions made while parsing it. */
 export const Remarks = ({ errors, questions, notices, assumed, ignoredColumns }: Sheet) => (
   <>
     {questions.length === 0 && (

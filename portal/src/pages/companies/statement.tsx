@@ -21,7 +21,10 @@ export const readings = {
   },
 };
 
-/** The value of `?leitura=` that selects the stored reading. */
+/**
+ * The value of `?leitura=` that shows a mandate as it was recorded on the chosen day, without later
+ * corrections.
+ */
 export const asStored = 'cadastro';
 
 export const readingOf = (parameter: string | undefined): Reading =>

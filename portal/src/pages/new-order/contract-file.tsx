@@ -17,8 +17,9 @@ const contractOf = async (file: File): Promise<Contract> => {
 };
 
 /**
- * The contract's file in the new-order form. The order carries its hash, and `upload` sends the file once the order
- * exists. If that fails, or a reload has lost the file, the order's page asks for it again.
+ * Manages the contract file of the new-order form. The order carries the file's hash, and `upload` sends the
+ * file once the order exists. If the upload fails, or a reload loses the file, the order's page asks for it
+ * again.
  */
 export const useContractFile = (contract: Contract, change: (part: Partial<NewOrderState>) => void) => {
   const { call } = useDesk();

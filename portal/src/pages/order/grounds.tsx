@@ -28,7 +28,7 @@ const Source = ({ company, citation }: { company: string; citation: Ground['cita
   );
 };
 
-/** The instruments, clauses and mandate versions on which the powers of a party's signers rest. */
+/** Shows the instruments, clauses and mandate versions that give a party's signers their powers. */
 export const Grounds = ({ party }: { party: OrderParty }) => {
   const { grounds = [] } = party.presentation;
   if (grounds.length === 0) return null;

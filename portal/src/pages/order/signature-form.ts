@@ -5,16 +5,19 @@ import { document as masked, plainDocument } from '../../format.ts';
 export type SignatureForm = {
   /** The CPFs of the order's people who signed. */
   readonly chosen: readonly string[];
-  /** The CPF of somebody whom the order does not list, as typed. */
+  /** The CPF of a signer who is not listed on the order, as the user typed it. */
   readonly other: string;
   readonly signedAt: string;
   readonly file: File | null;
 };
 
-/** The API checks the digits. */
+/** Checks only the format of a CPF. The API validates the check digits. */
 const isCpf = (document: string): boolean => /^\d{11}$/.test(document);
 
-/** The order's people who have no signature that counts, each once. Those who were asked to sign come first. */
+/**
+ * Returns the order's people who have no accepted signature yet, without duplicates. Those who were asked to
+ * sign come first.
+ */
 export const signersToAsk = ({ parties, signing }: Order): { document: string; name: string }[] => {
   const signed = new Set(signing?.signatures.filter(({ counts }) => counts).map(({ person }) => person));
   const people = parties
@@ -31,10 +34,10 @@ export const signersOf = ({ chosen, other }: SignatureForm): string[] => [
   ...new Set([...chosen, plainDocument(other)].filter(Boolean)),
 ];
 
-/** The API tolerates the same difference between clocks. */
+/** Tolerated clock skew, which matches the API's. */
 const clockSkewMs = 5 * 60_000;
 
-/** Checks the form before its file is uploaded, because an uploaded paper stays with the order. */
+/** Validates the form before its file is uploaded, because an uploaded scan stays attached to the order. */
 export const checkSignatureForm = (
   form: SignatureForm,
   { createdAt, now, maxBytes }: { createdAt: string; now: Date; maxBytes: number },

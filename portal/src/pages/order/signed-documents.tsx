@@ -19,7 +19,7 @@ const address = ({ orderKey }: Order, sha256: string): string => `/v1/orders/${o
 const isSignable = ({ signingState }: Order): boolean =>
   signingState === 'awaiting_signatures' || signingState === 'signed';
 
-/** An order's contract and its digitally signed PDFs, with the drop zone that reports their signatures. */
+/** Shows an order's contract and its digitally signed PDFs, with a drop zone for submitting a signed PDF. */
 export const SignedDocuments = ({ order }: { order: Order }) => {
   const { call, may, person } = useDesk();
   const path = { orderKey: order.orderKey };
@@ -86,7 +86,10 @@ const Refusal = ({ problem }: { problem: ApiProblem }) =>
     <ProblemNotice problem={problem} />
   );
 
-/** Takes the unsigned contract. Folded, so that a signed PDF is not dropped here by mistake. */
+/**
+ * The drop zone for the unsigned contract. It is collapsed, so that a signed PDF is not dropped here by
+ * mistake.
+ */
 const AttachContract = ({ order: { orderKey, contract } }: { order: Order }) => {
   const { call } = useDesk();
   const attach = useChange(async (file: File) => {

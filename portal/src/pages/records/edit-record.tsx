@@ -22,7 +22,7 @@ import { recordOf, type StoredRecord, valuesOf, valueWords } from './record-valu
 const route = getRouteApi('/cadastros/$tipo');
 
 type Loaded = {
-  /** 0 if the record is not stored. */
+  /** The record's version, or 0 if it is not stored yet. */
   version: number;
   record: StoredRecord;
   builtIn?: StoredRecord | null;
@@ -90,7 +90,7 @@ const useOptions = (): ((spec: FieldSpec) => Option[]) => {
   };
 };
 
-/** A field that a built-in record sets falls back to that value, not to the usual default. */
+/** If a built-in record sets the field, shows that value as the field's default instead of the usual one. */
 const withDefault = (spec: FieldSpec, { builtIn }: Loaded): FieldSpec =>
   builtIn?.[spec.name] === undefined || spec.required
     ? spec

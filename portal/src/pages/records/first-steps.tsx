@@ -13,8 +13,8 @@ import './records.css';
 type Setup = ResponseOf<'GET /v1/mandates/setup'>;
 
 /**
- * Returns how far a new installation has come. It is undefined once there is an order, if partner systems supply the
- * data, and for a person who could not take the steps.
+ * Returns the setup progress of a new installation. Returns undefined if an order exists, if partner systems
+ * supply the data, or if the user lacks the permissions for the setup steps.
  */
 export const useSetup = (): Setup | undefined => {
   const { may } = useDesk();
@@ -23,13 +23,13 @@ export const useSetup = (): Setup | undefined => {
   const isEmpty = mayLead && orders.data?.items.length === 0;
   const { data } = useApiQuery('GET /v1/mandates/setup', {
     when: isEmpty,
-    // The approval happens in another person's browser.
+    // Poll while a change is pending, because another person approves it in their own browser.
     again: (setup) => (setup?.area.pending || setup?.company.pending ? 5_000 : false),
   });
   return isEmpty && data?.usesStored ? data : undefined;
 };
 
-/** Leads back to the steps from a page that one of them opened. */
+/** A link back to the setup checklist, shown while setup is incomplete. */
 export const BackToFirstSteps = () =>
   useSetup() && (
     <p>
@@ -81,7 +81,7 @@ const Approval = ({ what, step: { stored, pending } }: { what: string; step: Set
   </Step>
 );
 
-/** The steps from an empty installation to its first decided order. */
+/** The setup checklist, which leads from an empty installation to its first decided order. */
 export const FirstSteps = ({ setup: { area, company } }: { setup: Setup }) => {
   const hasArea = Boolean(area.stored ?? area.pending);
   return (

@@ -21,9 +21,9 @@ export type FieldSpec = {
     | 'documents';
   readonly hint?: string;
   readonly required?: boolean;
-  /** The names of a choice's values, or the catalog that lists them. */
+  /** The labels of a choice field's values, or the catalog that lists them. */
   readonly options?: CatalogKind | Readonly<Record<string, string>>;
-  /** What holds if the field is left empty. */
+  /** Describes the default that applies if the field is left empty. */
   readonly unset?: string;
 };
 

@@ -23,7 +23,7 @@ type Props = {
   value: Value;
   onChange: (value: Value) => void;
   options: readonly Option[];
-  /** Whose documents a `documents` field holds, and those that are stored. */
+  /** The person whose files a `documents` field holds, and that person's stored documents. */
   owner: { cpf: string; documents: readonly MandateDocument[] };
 };
 type ListProps = Omit<Props, 'value'> & { items: readonly string[] };
@@ -36,7 +36,9 @@ const flags = [
   { value: 'false', name: 'Não' },
 ];
 
-/** Adds the chosen keys that the list lacks, so that every value of the record is on the page. */
+/**
+ * Appends the selected keys that are missing from the options, so that every value of the record is visible.
+ */
 const withChosen = (options: readonly Option[], chosen: readonly string[]): Option[] => [
   ...options,
   ...[...new Set(chosen)]
@@ -44,7 +46,7 @@ const withChosen = (options: readonly Option[], chosen: readonly string[]): Opti
     .map((key) => ({ value: key, name: key })),
 ];
 
-/** One field of a record. */
+/** Renders the form control for one field of a record. */
 export const RecordField = ({ value, ...props }: Props) => {
   const { spec, pointer, onChange, options } = props;
   const { type, label, required, unset } = spec;
@@ -78,7 +80,7 @@ export const RecordField = ({ value, ...props }: Props) => {
   );
 };
 
-/** A CPF field that says whose CPF it is, if that person is stored. */
+/** A CPF field whose hint shows the person's name, if that person has a record. */
 const OtherPerson = (field: FieldProps & { value: string; onChange: (value: string) => void }) => {
   const q = plainDocument(field.value);
   const { data } = useApiQuery('POST /v1/mandates/search', { body: { q }, when: /^\d{11}$/.test(q) });

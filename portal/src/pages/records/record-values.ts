@@ -1,12 +1,12 @@
 import { amount, centsOf, date, plainDocument } from '../../format.ts';
 import { type FieldSpec, type RecordKind, specsOf } from './kinds.ts';
 
-/** What one field shows. An empty text is a field that the record omits. */
+/** The value shown in one form field. An empty string means that the record omits the field. */
 export type Value = string | readonly string[];
 export type Values = Readonly<Record<string, Value>>;
 export type StoredRecord = Readonly<Record<string, unknown>>;
 
-/** Punctuates a CPF in full. Editing or approving one needs every digit. */
+/** Formats a CPF without masking it, because editors and approvers need every digit. */
 export const fullCpf = (cpf: string): string => cpf.replace(/^(\d{3})(\d{3})(\d{3})(\d{2})$/, '$1.$2.$3-$4');
 
 const shown = ({ type }: FieldSpec, stored: unknown): Value => {
@@ -16,13 +16,14 @@ const shown = ({ type }: FieldSpec, stored: unknown): Value => {
   return type === 'cpf' ? fullCpf(String(stored)) : String(stored);
 };
 
-/** Returns the form of a record. It holds only the values of the kind's fields. */
+/** Converts a record to form values. Only the fields defined for its kind are included. */
 export const valuesOf = (kind: RecordKind, record: StoredRecord): Values =>
   Object.fromEntries(specsOf(kind).map((spec) => [spec.name, shown(spec, record[spec.name])]));
 
 const reais = (text: string): string => {
   const cents = centsOf(text);
-  // The API would accept "1.50", which in Brazil is more likely a slip than one and a half.
+  // Send unparseable text as "invalid". The API would accept "1.50", which in Brazil is more likely a typo
+  // than one and a half.
   return cents === null
     ? 'invalid'
     : String(cents)
@@ -30,7 +31,10 @@ const reais = (text: string): string => {
         .replace(/\d{2}$/, '.$&');
 };
 
-/** Text that cannot be read is sent in a form that the API refuses, so that it never becomes the default. */
+/**
+ * Converts a form value for the API. Unparseable text is sent in a form that the API rejects, so that it
+ * never silently becomes the default.
+ */
 const saved = ({ type, required }: FieldSpec, value: Value): unknown => {
   if (typeof value !== 'string') return type === 'cpfs' ? value.map(plainDocument) : value;
   const text = value.trim();
@@ -42,7 +46,7 @@ const saved = ({ type, required }: FieldSpec, value: Value): unknown => {
   return type === 'cpf' ? plainDocument(text) : text;
 };
 
-/** Returns the record that a form shows. */
+/** Converts form values to a record. */
 export const recordOf = (kind: RecordKind, values: Values): StoredRecord =>
   Object.fromEntries(
     specsOf(kind)
@@ -50,7 +54,7 @@ export const recordOf = (kind: RecordKind, values: Values): StoredRecord =>
       .filter(([, value]) => value !== undefined),
   );
 
-/** Describes a stored value. `names` has the names of the catalog's keys. */
+/** Formats a stored value for display. `names` maps catalog keys to their labels. */
 export const valueWords = (
   spec: FieldSpec,
   stored: unknown,

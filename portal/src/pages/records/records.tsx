@@ -122,7 +122,10 @@ const Keys = ({ kind }: { kind: CatalogKind }) => (
   </QueryResult>
 );
 
-/** Representatives are listed too, because a death or an incapacity is entered in their own record. */
+/**
+ * Searches individuals. Company representatives are included, because a death or an incapacity is entered in
+ * their personal record.
+ */
 const People = () => {
   const [text, setText] = useState('');
   const [q] = useDebouncedValue(text.trim(), 250);

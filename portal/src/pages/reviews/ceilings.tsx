@@ -24,7 +24,10 @@ const ceilingWords = ({ upToCents }: ReviewCeiling): string =>
 const answerWords = ({ party, text, outcome }: ReviewCeiling['answers'][number]): string =>
   `${document(party)}: ${text ? `“${text}”, ` : ''}${outcomeWords[outcome ?? ''] ?? 'pessoa indicada'}`;
 
-/** Kept answers whose ceiling is above the reviewed amount, for a second person to approve. */
+/**
+ * Lists the reusable review answers whose amount ceiling exceeds the reviewed order's amount, which a second
+ * person must approve.
+ */
 export const Ceilings = () => {
   const { person } = useDesk();
   const { data, refetch } = useApiQuery('GET /v1/reviews/ceilings');

@@ -88,7 +88,7 @@ const Caveats = ({ notAnalysed, unconfirmed }: WorkList) =>
     </Notice>
   );
 
-/** `cursors` has one cursor for each page before the one shown. */
+/** Previous and next page buttons. `cursors` has one cursor for each page before the current one. */
 const Pager = ({
   cursors,
   next,
@@ -120,7 +120,10 @@ const Pager = ({
     </nav>
   );
 
-/** What lapses or waits across all companies. */
+/**
+ * The work list page: upcoming expiries, losses of quorum, and pending changes and documents across all
+ * companies.
+ */
 export const WorkListPage = () => {
   const { lista, dias } = route.useSearch();
   const navigate = route.useNavigate();

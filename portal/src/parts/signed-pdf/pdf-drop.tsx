@@ -5,7 +5,10 @@ import './signed-pdf.css';
 
 const maxBytes = 20 * 1024 * 1024;
 
-/** Checks a file before it is sent: the server would close the connection in the middle of one that is too large. */
+/**
+ * Returns an error message if the file cannot be sent. The size is checked here because the server would
+ * close the connection partway through an oversized upload.
+ */
 const refusalOf = async ([file, ...others]: readonly File[]): Promise<string | undefined> => {
   if (!file || others.length > 0) return 'Envie um arquivo de cada vez.';
   if (file.size > maxBytes) return 'Envie um PDF de até 20 MB.';
@@ -16,7 +19,7 @@ const refusalOf = async ([file, ...others]: readonly File[]): Promise<string | u
   return head === '%PDF-' ? undefined : 'Este arquivo não é um PDF.';
 };
 
-/** An area that takes one PDF, dropped on it or chosen with its button. */
+/** A drop zone for one PDF, with a button to choose the file instead. */
 export const PdfDrop = ({
   label,
   action,
@@ -24,7 +27,7 @@ export const PdfDrop = ({
   onFile,
   children,
 }: {
-  /** Names the area for screen readers. */
+  /** The drop zone's accessible name. */
   label: string;
   action: string;
   busy: boolean;
@@ -37,7 +40,7 @@ export const PdfDrop = ({
   const take = async (files: readonly File[]): Promise<void> => {
     const found = await refusalOf(files);
     setRefusal(found);
-    // Otherwise the browser reports no change when the same file is chosen again.
+    // Reset the input, or the browser fires no change event when the same file is chosen again.
     reset.current?.();
     if (files[0] && !found) onFile(files[0]);
   };

@@ -13,7 +13,7 @@ const whenWords = ({ signedAt, claimedAt, timeSource }: Check['signatures'][numb
   return `${when(signedAt)}, ${timeSource === 'timestamp' ? 'com carimbo do tempo' : 'hora declarada'}`;
 };
 
-/** The signatures of a PDF, each with whether it counts, and what the check could not establish. */
+/** Lists the signatures of a PDF and whether each counts, followed by the verification's caveats. */
 export const PdfSigners = ({ check, standings }: { check: Check; standings: readonly PdfStanding[] }) => {
   const rows = check.signatures.map((signature, place) => ({
     signature,

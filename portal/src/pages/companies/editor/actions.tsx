@@ -140,7 +140,8 @@ const Replace = (props: DialogProps) => {
 
 const Ended = ({ view, target, record }: Props & { record: MandateCompany }) => {
   const names = namesWith({ ...view.names, ...useClauseNames() }, view.record);
-  // A successor who is still being typed would make the record invalid, and changes nothing here.
+  // Preview only the revocation. A half-typed successor would make the record invalid, and does not affect
+  // which entries end.
   const revokedAt = record[target.list]?.[target.index]?.revokedAt ?? '';
   const { data } = useDraftView(revoked(view.record, target, revokedAt));
   const { instruments, people, rules, approvals } = endedWith(view, target, data?.states ?? view.states);

@@ -20,7 +20,7 @@ import {
 } from './rows.ts';
 import { ruleFields } from './rule-fields.ts';
 
-/** A company's record as a form. */
+/** Converts a company's mandate record to and from the editor's form state. */
 
 /** JSON pointer of the company in the request body. */
 export const recordPointer = '/records/companies/0';
@@ -85,8 +85,8 @@ export const recordOf = (tables: Tables, form: Row): MandateCompany =>
   ({ cnpj: '', ...itemOf(companyFields(tables), form) }) as MandateCompany;
 
 /**
- * A random identifier. The next free number could be that of a removed instrument, and past days would then be read
- * with the new instrument's dates.
+ * Returns a random unused instrument id. A sequential number could reuse the id of a removed instrument, and
+ * views of past days would then use the new instrument's dates.
  */
 export const freeInstrumentId = (taken: readonly string[]): string => {
   const id = `instrumento-${100_000 + Math.floor(Math.random() * 900_000)}`;
@@ -102,7 +102,10 @@ export const addInstrument = (tables: Tables, form: Row, kind = ''): Row => {
   return withValue(form, 'instruments', [...rows, row]);
 };
 
-/** What a new representative usually has: the previous one's role and term, and the delegator of a sub-delegation. */
+/**
+ * Returns the defaults for a new representative: the previous representative's role and term, and the
+ * delegator if the instrument is a sub-delegation.
+ */
 const usualPerson = (people: readonly Row[], { id, kind, delegatedFrom }: Values): Values => {
   const within = (instrument: unknown) => people.filter(({ values }) => values.instrument === instrument);
   const [delegator, another] = delegatedFrom ? within(delegatedFrom) : [];
@@ -118,7 +121,7 @@ const usualPerson = (people: readonly Row[], { id, kind, delegatedFrom }: Values
   };
 };
 
-/** Adds an entry to an instrument, or to none. */
+/** Adds a representative, rule or approval to the form, under `instrument` if one is given. */
 export const addEntry = (tables: Tables, form: Row, list: EntryList, instrument?: Row): Row => {
   const rows = rowsIn(form.values, list);
   const cited = instrument?.values ?? {};
@@ -140,13 +143,13 @@ export const newForm = (tables: Tables, cnpj = ''): Row => {
 const mapRows = (form: Row, list: string, change: (row: Row) => Row | Row[]): Row =>
   withValue(form, list, rowsIn(form.values, list).flatMap(change));
 
-/** Replaces a row of a list, or removes it. */
+/** Replaces a row of a list, or removes the row if `row` is omitted. */
 export const withRow = (form: Row, list: string, id: number, row?: Row): Row =>
   mapRows(form, list, (other) => (other.id === id ? (row ?? []) : other));
 
 /**
- * Replaces an instrument, or removes it with its entries. References follow a new identifier; one that is empty
- * or taken is ignored, because it would move entries to another instrument.
+ * Replaces an instrument, or removes it with its entries if `after` is omitted. If its id changes, references
+ * are updated. An empty or duplicate id is ignored, because it would move entries to another instrument.
  */
 export const withInstrument = (form: Row, before: Row, after?: Row): Row => {
   const [old, id] = [textIn(before.values, 'id'), after && textIn(after.values, 'id')];
@@ -156,7 +159,8 @@ export const withInstrument = (form: Row, before: Row, after?: Row): Row => {
   const moved = (name: string) => (row: Row) => {
     if (row.values[name] !== old) return row;
     if (id !== undefined) return withValue(row, name, id);
-    // A delegated instrument keeps its reference, so that the API refuses it instead of making it independent.
+    // An instrument delegated from the removed one keeps its dangling reference, so that the API rejects it
+    // instead of treating it as independent.
     return name === 'instrument' ? [] : row;
   };
   return entryLists.reduce(
@@ -181,7 +185,10 @@ const usualRoles = [
   'administrador judicial',
 ];
 
-/** What the installation and the company's files offer, apart from the record. */
+/**
+ * The form's options that do not come from the record: the installation's templates, powers and channels, and
+ * the company's files.
+ */
 export type Offered = {
   readonly templates: readonly MandateTemplate[];
   readonly powers: readonly Option[];
@@ -189,7 +196,7 @@ export type Offered = {
   readonly documents: readonly MandateDocument[];
 };
 
-/** Of several options with the same value, the first one's name is used. */
+/** Removes empty and duplicate options. The first option with each value is kept. */
 const distinct = (options: readonly Option[]): Option[] =>
   [...Map.groupBy(options, ({ value }) => value)].flatMap(([value, [first]]) =>
     value && first ? [first] : [],
@@ -234,7 +241,10 @@ export const choicesOf = (record: MandateCompany, offered: Offered): Choices => 
   };
 };
 
-/** The record with one rule and those that say how its holdings sign, to preview that rule alone. */
+/**
+ * Returns the record with only one rule, to preview that rule alone. Rules on how its corporate
+ * representatives sign are kept too.
+ */
 export const withOnlyRule = ({ rules = [], ...record }: MandateCompany, index: number): MandateCompany => ({
   ...record,
   name: record.name || '–',
@@ -242,7 +252,10 @@ export const withOnlyRule = ({ rules = [], ...record }: MandateCompany, index: n
   approvals: undefined,
 });
 
-/** Moves a violation to the field that shows the value, where the record's shape differs from the form's. */
+/**
+ * Maps a validation error's JSON pointer to the form field that shows the value, since the record and the
+ * form differ in shape.
+ */
 const shownPointer = (pointer: string): string =>
   pointer
     .replace(/(\/people\/\d+)\/cnpj$/, '$1/cpf')

@@ -12,7 +12,7 @@ import {
 } from '../../../parts/field.tsx';
 import { type Choices, type Field, textIn, textsIn, type Value, type Values } from './rows.ts';
 
-/** What the controls need from the page. */
+/** The context that the editor page provides to its form controls. */
 export type Editing = {
   readonly choices: Choices;
   /** Stores a file and returns its reference. Undefined until the company has a CNPJ. */
@@ -37,7 +37,10 @@ type Picked = FieldProps & {
   other?: string | undefined;
 };
 
-/** No stored text starts with a space, so this cannot be a real option. */
+/**
+ * Sentinel value of the option for typing another value. No stored text starts with a space, so it cannot
+ * collide with a real option.
+ */
 const typeAnother = ' other';
 
 const focusInput = (box: HTMLDivElement | null): void => box?.querySelector('input')?.focus();
@@ -73,7 +76,7 @@ const Pick = ({ options, empty, other, ...field }: Picked) => {
   );
 };
 
-/** One select for each value. `*` stands for all, so it takes no others beside it. */
+/** A multi-value field with one select per value. Choosing `*` (all) replaces the other values. */
 const Several = ({
   values,
   onChange,
@@ -123,7 +126,7 @@ export const DocumentField = (field: Omit<Picked, 'options'>) => {
     field.onChange(reference);
     if (reference) show?.(reference);
   };
-  // The upload ends renders after it began, so its result is applied with the handlers of the latest render.
+  // The component may re-render during the upload, so an effect applies the result with the latest handlers.
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs once for each upload
   useEffect(() => {
     if (uploaded === undefined) return;
@@ -146,7 +149,7 @@ export const DocumentField = (field: Omit<Picked, 'options'>) => {
   );
 };
 
-/** The input of any field but a list. */
+/** Renders the input control for a field of any type except `list`. */
 export const Control = ({
   field: { name, label, control, required = false, hint, options = [], first = [], empty, other },
   values,

@@ -19,7 +19,8 @@ const open = async (address: string): Promise<Opened> => {
   if (!response.ok) throw new Error(`expected the document, found status ${response.status}`);
   const file = await response.blob();
   if (file.type !== 'application/pdf') return { image: await createImageBitmap(file) };
-  // Once its worker module is loaded, PDF.js runs it in the page.
+  // If its worker module is already imported, PDF.js runs that code on the main thread instead of starting a
+  // worker.
   const [{ getDocument }] = await Promise.all([
     import('pdfjs-dist/legacy/build/pdf.mjs'),
     import('pdfjs-dist/legacy/build/pdf.worker.mjs'),

@@ -11,7 +11,7 @@ import { SigningTable } from '../signing-table.tsx';
 const useSettled = (record: MandateCompany): MandateCompany =>
   JSON.parse(useDebouncedValue(JSON.stringify(record), 500)[0]);
 
-/** The signers and the states of the entries under a record that is not stored yet. */
+/** Fetches a preview of an unsaved company record: who could sign, and the state of each entry. */
 export const useDraftView = (company: MandateCompany) => {
   const settled = useSettled(company);
   return useApiQuery('POST /v1/mandates/changes/signing', {
@@ -49,7 +49,10 @@ const missingWords = ({ pointer, message }: { pointer: string; message: string }
   return `${labels[`${list}/${index}`] ?? numbered}: ${violationWords(message)}`;
 };
 
-/** Who gains and loses the power to sign, or what the record still lacks. `children` follow a valid record. */
+/**
+ * Shows who gains and loses the power to sign, or the record's validation errors. `children` are rendered
+ * only if the record is valid.
+ */
 export const DraftImpact = ({
   record,
   labels = {},

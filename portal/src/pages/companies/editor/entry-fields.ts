@@ -69,7 +69,9 @@ export const instrumentFields: readonly Field[] = [
   { name: 'document', label: 'Arquivo', control: 'document' },
 ];
 
-/** Another CPF or CNPJ is another person, who must not inherit the previous one's contact details. */
+/**
+ * Clears the e-mail and phone if the CPF or CNPJ changes, so that a different person does not inherit them.
+ */
 const contactsOf = ({ stored, values }: Row): Values => {
   if (!stored) return {};
   const isSame = plainDocument(textIn(values, 'cpf')) === (stored.cpf ?? stored.cnpj);
@@ -78,7 +80,10 @@ const contactsOf = ({ stored, values }: Row): Values => {
   );
 };
 
-/** Shortening a term, or ending it today or earlier, is a dismissal: the person does not stay in office. */
+/**
+ * Clears `afterTerm` if the term is shortened, or changed to end today or earlier. That is a dismissal, so
+ * the person does not stay in office.
+ */
 const afterTermOf = ({ stored, values }: Row): Values => {
   if (!stored) return {};
   const [day, before] = [textIn(values, 'until'), String(stored.until ?? '')];

@@ -21,7 +21,10 @@ import { DraftSigning } from './draft-signing.tsx';
 import { RowBox } from './row-box.tsx';
 import { type Row, rowsIn, textIn } from './rows.ts';
 
-/** In a longer list, stored entries are described in a sentence until they are opened. */
+/**
+ * If a list has more entries than this, each stored entry is collapsed to one sentence until the user opens
+ * it.
+ */
 const maxOpen = 12;
 
 type Props = {
@@ -33,7 +36,10 @@ type Props = {
 };
 type Focus = { rule: number | undefined; onRule: (id: number) => void };
 
-/** The company's instruments, each with its representatives, rules and approvals, then the entries of none. */
+/**
+ * Renders each of the company's instruments with its representatives, rules and approvals, followed by the
+ * entries that cite no instrument.
+ */
 export const InstrumentBoxes = (props: Props) => {
   const { tables, form, onChange } = props;
   const { show } = useEditing();

@@ -8,14 +8,15 @@ import type { Editing } from './controls.tsx';
 const optionsOf = (items: readonly { key: string; name: string }[] = []) =>
   items.map(({ key, name }) => ({ value: key, name }));
 
-/** Loads the lists that the fields offer, and returns them with a function that adds a file. */
+/** Loads the option lists of the form's fields, and returns them with a function that uploads a document. */
 export const useOffered = (
   cnpj: string,
   stored: readonly MandateDocument[],
   templates: readonly MandateTemplate[] = [],
 ): Offered & Pick<Editing, 'upload'> => {
   const { call, may } = useDesk();
-  // Orders use the keys of the domains, which may come from a partner. The catalog needs no access to orders.
+  // Prefer `/v1/domains`, whose keys orders use and which may come from a partner. Users who cannot read
+  // orders get the catalog instead.
   const domains = useApiQuery('GET /v1/domains', { when: may('orders:read') }).data;
   const catalog = useApiQuery('GET /v1/mandates/catalog', { when: !may('orders:read') }).data;
   const [uploaded, setUploaded] = useState<readonly MandateDocument[]>([]);

@@ -6,7 +6,7 @@ import type {
 } from '../../../../../src/client/openapi.ts';
 import { isoDay, startOfDay } from '../../../format.ts';
 
-/** The records that *Revogar* and *Substituir* propose. */
+/** Builds the company records proposed by the *Revogar* (revoke) and *Substituir* (replace) actions. */
 
 export type Target = { readonly list: 'instruments' | 'people'; readonly index: number };
 
@@ -22,7 +22,7 @@ export const revoked = (
 type States = CompanyMandate['states'];
 type View = Pick<CompanyMandate, 'record' | 'states'>;
 
-/** Everything else that a revocation ends, by comparing the entries' states without and with it. */
+/** Returns the other entries that a revocation also ends, by comparing their states before and after it. */
 export const endedWith = ({ record, states }: View, target: Target, after: States) => {
   const isEnded = (list: keyof States) => (_: unknown, index: number) =>
     (list !== target.list || index !== target.index) &&
@@ -36,15 +36,16 @@ export const endedWith = ({ record, states }: View, target: Target, after: State
 };
 
 /**
- * What belongs to the office, and so is offered for the successor: the role, the term's end and its restrictions. An
- * instrument that has ended is not offered, because a grant under it would never be in force.
+ * Returns the defaults for a successor: the predecessor's role, end of term and restrictions. An expired or
+ * revoked instrument is left out, because a grant under it would never be in force.
  */
 export const successorOf = ({ record, states }: View, index: number, today: string) => {
   const entry: Partial<MandateRepresentative> = record.people?.[index] ?? {};
   const { role, upTo, limits, reservations, weight, delegatedBy, afterTerm, afterTermUntil } = entry;
   const cited = states.instruments[record.instruments?.findIndex(({ id }) => id === entry.instrument) ?? -1];
   const instrument = cited?.state === 'expired' || cited?.state === 'revoked' ? undefined : entry.instrument;
-  // A list of acts narrows the office. A suspension from all acts concerns the person.
+  // The successor inherits a suspension from specific acts, which restricts the office, but not a full
+  // suspension, which is personal.
   const suspended = Array.isArray(entry.suspended) ? entry.suspended : undefined;
   const until = states.people[index]?.until;
   const term = until &&
@@ -63,7 +64,10 @@ export const successorOf = ({ record, states }: View, index: number, today: stri
   };
 };
 
-/** Revokes a grant when its successor's term begins, or now if that is today. An earlier revocation stays. */
+/**
+ * Adds a successor and revokes the predecessor's grant when the new term begins, or now if it begins today.
+ * An earlier revocation time is kept.
+ */
 export const replaced = (
   record: MandateCompany,
   index: number,

@@ -17,7 +17,7 @@ type RowProps = {
 
 const wide: readonly Field['control'][] = ['long', 'flag', 'document', 'list'];
 
-/** The fields of a row that are on screen. */
+/** Renders the visible fields of a row. */
 export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
   const { choices } = useEditing();
   return (
@@ -40,7 +40,7 @@ export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
   );
 };
 
-/** The menu of a row's rare fields. Choosing one shows it and gives it the focus. */
+/** A menu of a row's hidden, rarely used fields. Choosing one reveals and focuses it. */
 export const MoreFields = ({ fields, row, place, onChange, of }: RowProps & { of: string }) => {
   const { closed } = fieldsFor(fields, row);
   const open = (field: Field): void => {

@@ -13,15 +13,18 @@ export type Values = Readonly<Record<string, Value>>;
 export type Row = {
   readonly id: number;
   readonly values: Values;
-  /** What the row was filled from. It is sent as it is until the row is edited, which preserves its spelling. */
+  /**
+   * The stored item that the row was loaded from. It is sent unchanged until the row is edited, which
+   * preserves its original notation.
+   */
   readonly stored?: Item | undefined;
-  /** The rare fields that are on screen. */
+  /** Names of the rarely used fields that are currently visible. */
   readonly opened: readonly string[];
   /** The fields that the user has changed. */
   readonly edited: readonly string[];
 };
 
-/** The lists that depend on the company or on the installation. */
+/** The option lists that depend on the company or on the installation. */
 export type Choices = Readonly<
   Record<
     | 'roles'
@@ -58,30 +61,36 @@ export type Field = {
     | 'list';
   readonly required?: boolean;
   readonly hint?: string | ((values: Values) => string | undefined);
-  /** A rare field is on screen only while it has a value, or on request. */
+  /** Marks a rarely used field, which is hidden until it has a value or the user opens it. */
   readonly isRare?: boolean | ((values: Values) => boolean);
-  /** The page shows this value in another way, so having one does not open the field. */
+  /** If true, the page shows this value elsewhere, so having a value does not make the field visible. */
   readonly isImplied?: boolean;
-  /** While false, the field is neither shown nor written. */
+  /** Whether the field applies to the row. If not, it is neither shown nor saved. */
   readonly when?: (values: Values) => boolean;
   readonly isWide?: boolean;
-  /** The value in a new row. */
+  /** The field's initial value in a new row. */
   readonly initial?: string | readonly string[];
   readonly options?: readonly Option[] | keyof Choices;
-  /** Options before the others. */
+  /** Extra options to list before `options`. */
   readonly first?: readonly Option[];
   /** Label of the empty option. */
   readonly empty?: string;
   /** Label of the option that lets the user type a value that is not listed. */
   readonly other?: string;
-  /** What a flag writes when it is on. */
+  /** The value that a flag field writes to the record when it is on. */
   readonly sets?: unknown;
-  /** A list's fields, the name of one of its rows, and the label of its button if that differs. */
+  /**
+   * For a list field: the label of one row, the label of the add button if it differs, and the fields of each
+   * row.
+   */
   readonly rows?: { readonly one: string; readonly add?: string; readonly fields: readonly Field[] };
-  /** Reads the field's value from the record, if it is not stored under `name` in the form that is shown. */
+  /** Reads the field's value from the record. Needed if the stored name or shape differs from the form's. */
   readonly read?: (item: Item) => unknown;
   readonly write?: (value: unknown, values: Values) => Item;
-  /** Values that follow from a change of this field. Other fields that the user has set keep theirs. */
+  /**
+   * Returns the values to update when this field changes. Other fields that the user has edited are not
+   * overwritten.
+   */
   readonly follow?: (row: Row, choices: Choices) => Values;
 };
 
@@ -110,11 +119,14 @@ const shownValue = ({ control, sets, rows }: Field, given: unknown): Value => {
   if (given === undefined) return '';
   if (control === 'flag') return given === sets ? 'on' : '';
   if (control !== 'money') return String(given);
-  // A template's amount is stored as it was written, which may be the Brazilian way.
+  // A template's amount is stored as it was written, possibly in Brazilian notation (`1.000,00`).
   return /^\d+(\.\d{1,2})?$/.test(String(given)) ? amount(Math.round(Number(given) * 100)) : String(given);
 };
 
-/** Text that is not an amount or a number is sent in a form that the API refuses, so that it is never dropped. */
+/**
+ * Converts a field's value for the API. An invalid amount or number is sent in a form that the API rejects,
+ * so that it is never silently dropped.
+ */
 const sentValue = ({ name, control, sets, rows }: Field, values: Values): unknown => {
   if (rows || control === 'several') {
     const items = rows
@@ -169,7 +181,7 @@ export const fieldsFor = (
   return { shown: applicable.filter((field) => !isClosed(field)), closed: applicable.filter(isClosed) };
 };
 
-/** Converts a row to what the API takes. */
+/** Converts a form row to the item that is sent to the API. */
 export const itemOf = (fields: readonly Field[], row: Row): Item => {
   if (row.stored && row.edited.length === 0) return row.stored;
   const { shown, closed } = fieldsFor(fields, row);
@@ -187,7 +199,7 @@ export const itemOf = (fields: readonly Field[], row: Row): Item => {
 const including = (names: readonly string[], name: string): readonly string[] =>
   names.includes(name) ? names : [...names, name];
 
-/** Sets one value as the user's own. */
+/** Sets one value and marks its field as edited by the user. */
 export const withValue = (row: Row, name: string, value: Value): Row => ({
   ...row,
   values: { ...row.values, [name]: value },
@@ -195,7 +207,7 @@ export const withValue = (row: Row, name: string, value: Value): Row => ({
   edited: including(row.edited, name),
 });
 
-/** Sets a field's value, and those that follow from it. */
+/** Sets a field's value and updates the values that depend on it. */
 export const edit = (row: Row, field: Field, value: Value, choices: Choices): Row => {
   const next = withValue(row, field.name, value);
   const following = Object.entries(field.follow?.(next, choices) ?? {}).filter(
@@ -204,7 +216,7 @@ export const edit = (row: Row, field: Field, value: Value, choices: Choices): Ro
   return { ...next, values: { ...next.values, ...Object.fromEntries(following) } };
 };
 
-/** Brings a rare field on screen, ready for use: a flag is turned on, and a list gets its first row. */
+/** Reveals a hidden field. A flag is also turned on, and a list gets its first row. */
 export const reveal = (row: Row, { name, control, rows }: Field): Row => {
   if (rows) return withValue(row, name, [newRow(rows.fields)]);
   return control === 'flag' ? withValue(row, name, 'on') : { ...row, opened: including(row.opened, name) };

@@ -27,7 +27,10 @@ import {
   withValue,
 } from './rows.ts';
 
-/** The fields of a rule: a template with its parameters, seats, a prohibition or a clause in words. */
+/**
+ * The form fields of a signing rule. A rule is a template with parameters, a list of required signers, a
+ * prohibition or a free-text clause.
+ */
 
 const counts = [
   ...Array.from({ length: 10 }, (_, index) => ({ value: String(index + 1), name: String(index + 1) })),
@@ -75,7 +78,10 @@ const wantedBy = ({ count = '', quotas }: Item): unknown => {
   return /^\d+$/.test(String(count)) ? Number(count) : count;
 };
 
-/** Numbers for the same role are added. Any other repetition becomes 0, which the API refuses. */
+/**
+ * Converts the required signers to a map from role to count. Numeric counts of a repeated role are summed;
+ * any other repetition becomes 0, which the API rejects.
+ */
 const rolesOf = (seats: readonly Item[]): Item => {
   const roles = new Map<string, unknown>();
   for (const seat of seats) {
@@ -139,14 +145,16 @@ const alternativeFields: readonly Field[] = [
   rare(facts('needs', 'Esta alternativa depende de')),
 ];
 
-/** The short form, `{ diretor: 2 }`, if the alternative has only numbers of people. */
+/**
+ * Returns an alternative in its short form, `{ diretor: 2 }`, if it contains only a head count for each role.
+ */
 const shortened = (alternative: Item): unknown =>
   Object.keys(alternative).join() === 'roles' &&
   Object.values(alternative.roles as Item).every((wanted) => typeof wanted !== 'object')
     ? alternative.roles
     : alternative;
 
-/** The rules that are not templates, with the members that each one writes. */
+/** The kinds of rule that are not templates, with the properties that each writes to the record. */
 const kinds: Readonly<Record<string, { name: string; members: Item; effect?: string }>> = {
   signers: { name: 'Montar com cargos e quantidades', members: {} },
   forbid: { name: 'Proíbe o ato', members: { forbid: true } },
@@ -184,7 +192,10 @@ const plain = (text: string): string =>
     .replace(/[^a-z]/gi, '')
     .toLowerCase();
 
-/** Suggests, for each list of people in a template, the company's role of that name, or else its only role. */
+/**
+ * Suggests a role for each `people` parameter of a template: the company's role with a matching name, or else
+ * its only role.
+ */
 const suggestedRoles = ({ parameters }: MandateTemplate, held: readonly string[]): Values => {
   const wanted = parameters.filter(({ kind }) => kind === 'people');
   return Object.fromEntries(
@@ -198,7 +209,10 @@ const suggestedRoles = ({ parameters }: MandateTemplate, held: readonly string[]
   );
 };
 
-/** Gives each new seat a role of the company: one that the rule does not name yet, or else the alternative does not. */
+/**
+ * Suggests one of the company's roles for a new signer row. Prefers a role that the rule does not use yet,
+ * then one that the alternative does not use.
+ */
 const suggestedSeats = ({ values }: Row, { heldRoles }: Choices): Values => {
   const rolesIn = (alternative: Row): string[] =>
     rowsIn(alternative.values, 'roles').map((seat) => textIn(seat.values, 'role'));
@@ -251,7 +265,7 @@ const kindField = (templates: readonly MandateTemplate[]): Field => ({
     ...Object.entries(kinds).map(([value, { name }]) => ({ value, name })),
     ...templates.map(({ id, clause: name }) => ({ value: id, name })),
   ],
-  // A select cuts a long clause short, so the hint repeats it.
+  // The select truncates a long clause, so the hint shows it in full.
   hint: (values) =>
     kinds[textIn(values, 'kind')]?.effect ??
     templates.find(({ id, clause: text }) => id === values.kind && text.length > 40)?.clause,
