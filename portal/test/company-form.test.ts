@@ -91,16 +91,16 @@ const meaningOf = (company: MandateCompany): unknown =>
     return name === 'power' ? [value].flat() : value;
   });
 
-describe('any valid mandate', () => {
-  it('is the same after it is opened and saved unchanged', () => {
+describe('the company form with any valid mandate', () => {
+  it('a mandate is unchanged after it is opened in the form and saved', () => {
     for (const company of samples) expect(saved(formOf(tables, company))).toEqual(company);
   });
 
-  it('means the same after it is typed again from what the form shows', () => {
+  it('a mandate keeps its meaning after it is retyped from the values that the form shows', () => {
     for (const company of samples) expect(meaningOf(retypedCompany(company))).toEqual(meaningOf(company));
   });
 
-  it('can use every field and value of the file format', () => {
+  it('the company form can express every field and value of the mandates file format', () => {
     const short = /^\/rules\/signers\/\*\/weight/;
     // The form writes quotas in the long form, and leaves out the default way of counting.
     expect(
@@ -121,7 +121,7 @@ const edited = (list: EntryList, index: number, typed: Record<string, Value>) =>
 };
 
 describe('editing an entry', () => {
-  it("clears the previous person's contact details when another is typed over the row", () => {
+  it("clears a representative's contact details when the CPF is changed to another person's", () => {
     const { email, phone, ...office } = fullCompany.people?.[0] ?? {};
     expect([email, phone]).not.toContain(undefined);
     expect(edited('people', 0, { name: 'Caio', cpf: caio })).toEqual({ ...office, name: 'Caio', cpf: caio });
@@ -137,12 +137,15 @@ describe('editing an entry', () => {
     ['a renewal keeps', { until: '2030-06-30' }, 'stays'],
     ['the user can dismiss', { afterTerm: '' }, undefined],
     ['the user can keep', { until: '2020-06-30', afterTerm: 'stays' }, 'stays'],
-  ])('%s a representative who stays in office after the term', (_, typed, expected) => {
-    const { afterTerm, afterTermUntil } = edited('people', 1, typed) as MandateRepresentative;
-    expect([afterTerm, afterTermUntil]).toEqual([expected, expected && '2031-01-01']);
-  });
+  ])(
+    'when a term is edited, %s a representative who was set to stay in office after it',
+    (_, typed, expected) => {
+      const { afterTerm, afterTermUntil } = edited('people', 1, typed) as MandateRepresentative;
+      expect([afterTerm, afterTermUntil]).toEqual([expected, expected && '2031-01-01']);
+    },
+  );
 
-  it('drops the values of fields that leave the screen', () => {
+  it('drops the values of fields that no longer apply to a rule', () => {
     expect(edited('rules', 3, { kind: 'isoladamente', 'with/administradores': 'diretor' })).toEqual({
       power: 'sign_guarantee',
       template: 'isoladamente',
@@ -157,7 +160,7 @@ describe('editing an entry', () => {
     });
   });
 
-  it('suggests roles that the rule does not name yet for new seats', () => {
+  it('suggests a role that the rule does not use yet for each new signer row', () => {
     const { rows } = tables.rules.fields.find(({ name }) => name === 'signers') as Field;
     const [first, second] = [1, 2].map((id) => newRow(rows?.fields ?? [], id)) as [Row, Row];
     const [seat] = rowsIn(first.values, 'roles') as [Row];
@@ -169,7 +172,7 @@ describe('editing an entry', () => {
   });
 
   it.each([{ upTo: '1.50' }, { weight: 'três' }])(
-    'sends the unreadable %j for the API to refuse',
+    'sends the unparseable value %j to the API, so that it is rejected rather than dropped',
     (typed) => {
       const people = [edited('people', 0, typed as Record<string, string>)];
       const { issues } = checkEntry('companies', { ...fullCompany, people });
@@ -177,7 +180,7 @@ describe('editing an entry', () => {
     },
   );
 
-  it("moves an instrument's entries with its identifier, and removes them with it", () => {
+  it("updates an instrument's entries when its id changes, and removes them when it is removed", () => {
     const form = formOf(tables, fullCompany);
     const first = rowsIn(form.values, 'instruments')[0] as Row;
     const renamed = saved(withInstrument(form, first, withValue(first, 'id', 'cs')));
@@ -188,7 +191,7 @@ describe('editing an entry', () => {
   });
 });
 
-describe('revoking and replacing', () => {
+describe('revoking and replacing representatives and instruments', () => {
   const record: MandateCompany = {
     ...fullCompany,
     instruments: [
@@ -220,7 +223,7 @@ describe('revoking and replacing', () => {
   const endedBy = (target: Target) =>
     endedWith(viewOf(record), target, viewOf(revoked(record, target, '2026-05-10T17:00:00Z')).states);
 
-  it('lists what is delegated from an instrument or a grant, at any depth', () => {
+  it('lists the entries that end with a revoked instrument or grant, at any depth of delegation', () => {
     const { instruments, people, rules } = endedBy({ list: 'instruments', index: 0 });
     expect([instruments, people, rules]).toEqual([
       record.instruments?.slice(1),
@@ -234,7 +237,7 @@ describe('revoking and replacing', () => {
   it.each([
     ['2026-05-10', '2026-05-10T17:00:00.000Z'],
     ['2026-06-01', '2026-06-01T00:00:00-03:00'],
-  ])('gives the office, but no contact details, to a successor from %s', (from, at) => {
+  ])('a successor who starts on %s inherits the office, but not the contact details', (from, at) => {
     const office = successorOf(viewOf(record), 1, '2026-05-10');
     const successor = { ...office, cpf: caio, name: 'Caio', from } as MandateRepresentative;
     expect(replaced(record, 1, { successor, now: new Date('2026-05-10T17:00:00Z') }).people).toEqual([
@@ -256,14 +259,14 @@ describe('revoking and replacing', () => {
     people: record.people?.map((entry, index) => (index === 1 ? { ...entry, ...change } : entry)),
   });
 
-  it('never postpones a revocation that is already set', () => {
+  it('replacing a representative never postpones a revocation that is already scheduled', () => {
     const revokedAt = '2026-05-20T15:00:00.000Z';
     const successor = { cpf: caio, name: 'Caio', role: 'procurador', from: '2026-06-01' };
     const { people } = replaced(withAna({ revokedAt }), 1, { successor, now: new Date('2026-05-10') });
     expect(people?.[1]?.revokedAt).toBe(revokedAt);
   });
 
-  it('offers the acts that the office excludes, but no personal suspension and no instrument that has ended', () => {
+  it("a successor inherits the office's excluded acts, but not a personal suspension or an expired instrument", () => {
     const offered = (company: MandateCompany) => successorOf(viewOf(company), 1, '2026-05-10');
     expect(offered(withAna({ suspended: ['sign_guarantee'] })).suspended).toEqual(['sign_guarantee']);
     expect(offered(withAna({ suspended: true })).suspended).toBeUndefined();

@@ -37,7 +37,7 @@ const valid = (schema: z.core.$ZodType): fc.Arbitrary<unknown> => {
 };
 
 describe.each(kindNames)('the form of %s', (kind) => {
-  it('saves any valid record unchanged', () => {
+  it('the record form saves any valid record unchanged', () => {
     fc.assert(
       fc.property(valid(sections[kind]), (given) => {
         const record = JSON.parse(JSON.stringify(sections[kind].parse(given)));
@@ -48,7 +48,7 @@ describe.each(kindNames)('the form of %s', (kind) => {
     );
   });
 
-  it('can enter every field of the file format, and offers all of its options', () => {
+  it('the record form covers every field of the file format, and offers all of its options', () => {
     const saved = fc
       .sample(valid(sections[kind]), { seed: 1, numRuns: 60 })
       .map((record) => recordOf(kind, valuesOf(kind, record as StoredRecord)));
@@ -64,13 +64,13 @@ describe.each(kindNames)('the form of %s', (kind) => {
   });
 });
 
-describe('text that a form cannot read', () => {
+describe('unparseable text in a record form', () => {
   it.each([
     { maxAmount: '1.50' },
     { maxAmount: 'cem' },
     { signingDeadlineDays: '1,5' },
     { maxGuarantors: 'dois' },
-  ])('is refused instead of lifting the limit: %j', (typed) => {
+  ])('the unparseable limit %j is rejected instead of being treated as no limit', (typed) => {
     const record = recordOf('areas', { id: 'A', name: 'A', ...typed });
     expect(sections.areas.safeParse(record).error?.issues.map(({ path }) => path[0])).toEqual(
       Object.keys(typed),
@@ -78,7 +78,7 @@ describe('text that a form cannot read', () => {
   });
 });
 
-describe('the form of signatures', () => {
+describe('the paper signature form', () => {
   const order = { createdAt: '2026-11-25T12:00:00Z', now: new Date('2026-11-26T12:00:00Z'), maxBytes: 3 };
   const form = {
     chosen: [cpfNumber(1)],
@@ -96,7 +96,7 @@ describe('the form of signatures', () => {
     [{ signedAt: '2026-11-27T15:00:00Z' }, ['/signedAt']],
     [{ file: null }, ['/file']],
     [{ file: new File(['large'], 'a.pdf') }, ['/file']],
-  ])('checks %j before anything is uploaded', (change, pointers) =>
+  ])('validates a signature form with %j before anything is uploaded', (change, pointers) =>
     expect(checkSignatureForm({ ...form, ...change }, order).map(({ pointer }) => pointer)).toEqual(pointers),
   );
 });

@@ -10,18 +10,19 @@ describe('dates typed day first', () => {
   );
 
   it.each(['31/04/2026', '29/02/2026', '12/31/2026', '00/01/2026', '2026-02-30'])(
-    'says that %s does not exist',
+    'reports that the date %s does not exist',
     (text) => {
       expect(dayOf(dayText(text))).toBeNull();
       expect(dateProblem(dayText(text), false)).toContain('não existe');
     },
   );
 
-  it.each(['03/04/26', '03/04', 'amanhã', '03/04/20266'])('does not guess what %s means', (text) =>
-    expect(dayOf(text)).toBeNull(),
+  it.each(['03/04/26', '03/04', 'amanhã', '03/04/20266'])(
+    'rejects the incomplete or malformed date %s instead of guessing',
+    (text) => expect(dayOf(text)).toBeNull(),
   );
 
-  it('adds separators to digits typed one by one', () => {
+  it('adds separators to a date as its digits are typed', () => {
     const typed = (keys: string, hasTime: boolean): string =>
       [...keys].reduce((text, key) => withSeparators(text + key, hasTime), '');
     expect(typed('29022028', false)).toBe('29/02/2028');
@@ -33,7 +34,7 @@ describe('dates typed day first', () => {
     ['31/12/2026 22:30', '2027-01-01T01:30:00.000Z'],
     ['15/01/2018 12:00', '2018-01-15T14:00:00.000Z'],
     ['01/06/2026 09:00:07,250', '2026-06-01T12:00:07.250Z'],
-  ])('reads and writes %s in the time of São Paulo', (text, iso) => {
+  ])('parses and formats %s in São Paulo time', (text, iso) => {
     expect(instantOf(text)).toBe(iso);
     expect(instantText(iso)).toBe(text);
   });
@@ -42,7 +43,7 @@ describe('dates typed day first', () => {
     expect(instantOf(instantText(text))).toBeNull(),
   );
 
-  it('leaves no native date input in the portal', () => {
+  it('the portal uses no native date input', () => {
     const root = join(import.meta.dirname, '../src');
     const native = /<(?!TextField\b)\w+(?:=>|[^<>])*\btype=\{?["'](date|datetime-local|month|week|time)["']/;
     expect('<input onChange={() => 1} type="date" />').toMatch(native);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { authorityWords, doubtWords } from './signed-pdf.ts';
 
-it('says in the headline that a sufficient authority rests on an assumption', () => {
+it("warns in the headline if the signers' authority depends on an assumption", () => {
   const wordsIf = (beforeRecord: boolean) =>
     authorityWords({
       status: 'valid',

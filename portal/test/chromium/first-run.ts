@@ -140,7 +140,7 @@ const recordSignatures = async (): Promise<void> => {
 };
 
 export const firstRunTests = (): void => {
-  it('takes a back office from nothing to a signed order and a statement of powers, in the portal alone', async () => {
+  it('takes a new installation from empty to a signed order and a statement of powers, using only the portal', async () => {
     await createArea();
     await enterCompany();
     await revokePowerOfAttorney(await placeAndReviewOrder());

@@ -77,7 +77,7 @@ export const instrumentTests = (): void => {
     await proposeAndApprove();
   });
 
-  it('clears the telephone when another person is typed over a representative', async () => {
+  it("clears a representative's phone number when the CPF is changed to another person's", async () => {
     await as('Ana Moreira', `${companyPage}/editar`);
     const phone = box('Representante 1').getByLabel('Telefone');
     expect(await phone.inputValue()).toBe('11999990000');
@@ -85,7 +85,7 @@ export const instrumentTests = (): void => {
     expect(await phone.inputValue()).toBe('');
   });
 
-  it('revokes a power of attorney with its sub-delegation, and says so instead of asking for a renewal', async () => {
+  it('revokes a power of attorney and its sub-delegation, and shows both as revoked rather than due for renewal', async () => {
     await as('Ana Moreira', companyPage);
     await button('Revogar Procuração').click();
     await dialog().getByLabel('Revogada em').fill('10/03/2025 14:30');

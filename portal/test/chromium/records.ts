@@ -31,7 +31,7 @@ const stored = async (key: string): Promise<unknown> => {
 };
 
 export const recordTests = (): void => {
-  it("stores an individual with a spouse, an assistant and a document, and later the person's death", async () => {
+  it("stores an individual with a spouse, an assistant and a document, and later records the person's death", async () => {
     const [cpf, spouse, assistant] = [cpfNumber(21), cpfNumber(22), cpfNumber(23)];
     await as('Renata Prado', '/cadastros?aba=pessoas');
     await link('Nova pessoa').click();

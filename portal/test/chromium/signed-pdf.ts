@@ -57,7 +57,7 @@ export const signedPdfTests = (): void => {
   describe('signed PDFs', () => {
     afterAll(() => rm(trustFile, { force: true }));
 
-    it("signs an order with its contract, and not with the same signers' other PDF", async () => {
+    it("accepts an order's signed contract, and rejects a different PDF from the same signers", async () => {
       const sign = await signing();
       await as('Ana Moreira', '/ordens/nova');
       await fillOrder(cnpj);
@@ -100,7 +100,7 @@ export const signedPdfTests = (): void => {
       expect(await stateOf(orderKey)).toBe('signed');
     });
 
-    it('tells the reviewer that another order has the signatures', async () => {
+    it("warns the reviewer that a PDF's signatures were already used on another order", async () => {
       const sign = await signing();
       const shared = contractPdf(['CONTRATO DE DUAS ORDENS']);
       const request = orderOf('joint', {

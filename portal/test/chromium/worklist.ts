@@ -52,7 +52,7 @@ const downloaded = async (label: string): Promise<string> => {
 };
 
 export const workListTests = (): void => {
-  it('leads from the work list to a company, a past day and its statement of powers', async () => {
+  it("navigates from the work list to a company, views a past day and downloads that day's statement of powers", async () => {
     const options = { pool: desk.db, env: { LASTRO_HOME: desk.home } };
     await runCommand(register, ['mandates', 'apply', '-'], {
       ...options,

@@ -31,8 +31,8 @@ const withdraw = async (subject: string, scope?: string): Promise<void> => {
   await withdrawRight(desk.parts, 'test', { clientId: '*', subject, right, reason: 'Desligada' });
 };
 
-describe('areas and clients', () => {
-  it('limit an administrator of one area', async () => {
+describe('area and customer limits on tokens', () => {
+  it("denies an administrator of one area access to feedback and to other areas' data-access requests", async () => {
     const [own, all] = [await token('a', 'admin', ['CRD02']), await token('b', 'admin', ['*'])];
     const until = new Date(Date.now() + 86_400_000).toISOString();
     const { body } = await desk.call<{ id: string }>('POST', '/v1/data-access', {
@@ -45,7 +45,7 @@ describe('areas and clients', () => {
     expect([await statusOf('/v1/feedback', own), await statusOf('/v1/feedback', all)]).toEqual([403, 200]);
   });
 
-  it("refuse a customer's token on the routes that show all customers", async () => {
+  it('rejects a token limited to one customer on routes that show all customers', async () => {
     const scopes = 'orders:read orders:write lake:read reports:read';
     const limited = await token('d', scopes, ['CRD01'], { clients: [cnpj] });
     for (const path of ['/v1/orders', '/v1/messages', '/v1/tables'])
@@ -58,8 +58,8 @@ describe('areas and clients', () => {
   });
 });
 
-describe('a withdrawal', () => {
-  it('ends the events of an open stream as soon as it ends requests', async () => {
+describe('withdrawing access', () => {
+  it('withdrawing a scope stops events on an open stream as soon as it blocks requests', async () => {
     const [as, other] = [
       await token('eva', 'orders:read', ['CRD01']),
       await token('f', 'orders:write', ['CRD01']),
@@ -85,7 +85,7 @@ describe('a withdrawal', () => {
     expect(events).not.toContain(after.orderKey);
   });
 
-  it("ends the person's download links, and nobody else's", async () => {
+  it("withdrawing a person's access invalidates that person's download links, and nobody else's", async () => {
     const linkFor = async (subject: string): Promise<string> => {
       const as = await token(subject, 'reports:read reports:write', ['CRD01']);
       const asked = await desk.call<{ reportId: string }>('POST', '/v1/reports', {
@@ -109,7 +109,7 @@ describe('a withdrawal', () => {
 });
 
 describe('an auditor', () => {
-  it('searches and exports the trail with a scope that allows nothing else', async () => {
+  it('an auditor searches and exports the audit trail with a scope that allows nothing else', async () => {
     const clerk = await token('h', 'orders:read orders:write', ['CRD01']);
     const { orderKey } = await desk.decide(orderOf('alone'), { as: clerk });
     expect(await statusOf(`/v1/orders/${orderKey}/document`, clerk)).toBe(200);
@@ -132,12 +132,12 @@ describe('an auditor', () => {
     expect([await statusOf('/v1/orders', as), await statusOf('/v1/audit', clerk)]).toEqual([403, 403]);
   });
 
-  it('of one area is told that the list is partial', async () => {
+  it('an auditor of one area is told that the audit list is partial', async () => {
     const as = await token('i', 'audit:read', ['CRD02']);
     expect((await desk.call('GET', '/v1/audit', { as })).body).toMatchObject({ partial: true, items: [] });
   });
 
-  it('is not shown a text that was changed after it was recorded', async () => {
+  it('an auditor is not shown audit text that was altered after it was recorded', async () => {
     await desk.db.query(`UPDATE textos_auditoria SET texto = replace(texto, 'Desligada', 'Outra')`);
     const as = await token('auditora', 'audit:read', ['*']);
     const { text } = await desk.call('GET', '/v1/audit?q=access.withdraw', { as });

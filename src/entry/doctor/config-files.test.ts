@@ -51,11 +51,14 @@ it.each<[object, RegExp]>([
   ],
   [{ partners: { powers: { url } } }, /no source for parameters/],
   [{ partners: { default: { url, headers: { env: 'production' } } } }, /^$/],
-])('checks what connections.yml refers to: %j', async (connections, expected) => {
-  expect(await failures('connections.yml', connections)).toMatch(expected);
-});
+])(
+  'checks the secrets, files and partners that connections.yml refers to: %j',
+  async (connections, expected) => {
+    expect(await failures('connections.yml', connections)).toMatch(expected);
+  },
+);
 
-it('fails if MANDATES_SERVE leaves out a partner that has no connection', async () => {
+it('doctor fails if MANDATES_SERVE omits a partner that has no connection', async () => {
   const settings = { MANDATES_SERVE: 'parameters,domains,people,registry,notifications' };
   expect(await failures('README.md', {}, settings)).toContain('no source for powers');
   expect(await failures('connections.yml', { partners: { powers: { url } } }, settings)).toBe('');
@@ -64,7 +67,7 @@ it('fails if MANDATES_SERVE leaves out a partner that has no connection', async 
 it.each([
   ['cognito', 'audience', { OIDC_AUDIENCE: 'portal' }],
   ['entra', 'PORTAL_SCOPE', { PORTAL_SCOPE: 'openid api://app/.default' }],
-])("fails if the portal's tokens from %s would be refused", async (preset, advice, remedy) => {
+])("doctor fails if the API would reject the portal's tokens from %s", async (preset, advice, remedy) => {
   const identity = { issuers: [{ preset, roles: { reader: { scopes: ['orders:read'] } } }] };
   expect(await failures('identity.yml', identity)).toContain(advice);
   expect(await failures('identity.yml', identity, remedy)).toBe('');
@@ -77,14 +80,14 @@ it.each([
   ['slack', 'hooks.example/MARKER', /^HOOK: expected a URL/],
   ['webhook', 'https://10.1.1.1/MARKER', /^HOOK: expected a public address/],
   ['teams', 'https://10.1.1.1/MARKER', /^$/],
-])('checks the URL of a %s receiver', async (channel, HOOK, expected) => {
+])('checks the URL of a %s alert receiver without printing it', async (channel, HOOK, expected) => {
   const found = await failures('alert-routes.yml', routesTo(`${channel}: HOOK`), { HOOK });
   expect(found).toMatch(expected);
   expect(found).not.toContain('MARKER');
 });
 
 it.each([`slack: ${url}/MARKER`, `slack: ${url}/MARKER: [`, `{ slack:${url}/MARKER }`, 'slack: !MARKER x'])(
-  'refuses the address %s without quoting it',
+  'rejects the invalid alert address %s without quoting it in the error',
   async (address) => {
     const refusal = failures('alert-routes.yml', routesTo(address));
     await expect(refusal).rejects.toThrow(/addresses|line 5/);
@@ -92,11 +95,14 @@ it.each([`slack: ${url}/MARKER`, `slack: ${url}/MARKER: [`, `{ slack:${url}/MARK
   },
 );
 
-it.each(['89504e470d0a1a0a0000', 'ffd8ffe00010'])('fails for a logo that ends after %s', async (start) => {
-  expect(await failures('logo.png', Buffer.from(start, 'hex'))).toContain('truncated');
-});
+it.each(['89504e470d0a1a0a0000', 'ffd8ffe00010'])(
+  'doctor fails for a logo file that is truncated after the bytes %s',
+  async (start) => {
+    expect(await failures('logo.png', Buffer.from(start, 'hex'))).toContain('truncated');
+  },
+);
 
-it("accepts the guide's manifest of a folder with links, hidden files and a shared module", async () => {
+it("accepts the manifest that the production guide's command generates for a folder with symlinks, hidden files and a shared module", async () => {
   const run = promisify(execFile);
   await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-config-'));
   const files = {

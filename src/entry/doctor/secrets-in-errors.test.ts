@@ -103,7 +103,7 @@ const outputOf = async (env: NodeJS.ProcessEnv): Promise<string> => {
   return output;
 };
 
-it.each(secrets)('no output quotes a wrong value of %s', async (name) => {
+it.each(secrets)('no output reveals an invalid value of the secret setting %s', async (name) => {
   // Override PATH, or doctor would start Java and Chromium for each value.
   vi.stubEnv('PATH', folder);
   const values = [

@@ -47,18 +47,21 @@ it.for<[string, Finding['status'], string, object]>([
     trustPem + certificates(issue('AC 2', root, { ca: true })),
     required,
   ],
-])('a trust store with %s: %s, also in the configuration folder', async ([, status, store, env]) => {
-  const config = await configWith(store, env);
-  const finding = await signatureChecks(config)['signature trust']?.();
-  expect(finding?.status).toBe(status);
-  const inFolder = await configFileChecks(
-    { ...config, LASTRO_CONFIG: folder },
-    { LASTRO_CONFIG_ROOT: folder, SIGNATURE_TRUST: trust },
-  );
-  expect(await inFolder['signature-trust']?.()).toEqual(finding);
-});
+])(
+  'a trust store with %s gets the status %s, whether it comes from the setting or the configuration folder',
+  async ([, status, store, env]) => {
+    const config = await configWith(store, env);
+    const finding = await signatureChecks(config)['signature trust']?.();
+    expect(finding?.status).toBe(status);
+    const inFolder = await configFileChecks(
+      { ...config, LASTRO_CONFIG: folder },
+      { LASTRO_CONFIG_ROOT: folder, SIGNATURE_TRUST: trust },
+    );
+    expect(await inFolder['signature-trust']?.()).toEqual(finding);
+  },
+);
 
-it('passes the timestamp authority only if a PDF could be issued', async () => {
+it('the timestamp authority check passes only if a timestamped PDF could be issued', async () => {
   await using server = await openTimestampServer(tsa);
   const connections = join(folder, 'tsa.yaml');
   await writeFile(connections, `signatures: { timestamps: { url: '${server.url}/tsa' } }`);

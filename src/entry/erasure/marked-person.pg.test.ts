@@ -339,8 +339,8 @@ afterEach(() => {
   process.exitCode = undefined;
 });
 
-describe('a person who is in every capability', () => {
-  it('is answered with everything that a dry run finds, which changes nothing', async () => {
+describe('erasing a person whose data is in every subsystem', () => {
+  it('a subject access report lists everything that a dry-run erasure finds, and the dry run changes nothing', async () => {
     const before = await placesWith(marks);
     const dry = await erase(zuleica, '--dry-run');
     const plainHash = hash('sha256', JSON.stringify({ clientId: zuleica })).slice(0, 16);
@@ -362,13 +362,13 @@ describe('a person who is in every capability', () => {
     expect(JSON.stringify(body)).not.toContain(osvaldo);
   });
 
-  it('is listed with the orders that have them only in evidence, or with punctuation in metadata', async () => {
+  it("erasure lists orders that contain the person's CPF only in evidence, or with punctuation in metadata", async () => {
     expect(await erase(zenaide)).toMatchObject({ exitCode: 1, desk: { kept: [{ orderId: orderKey }] } });
     const other = await desk.orderFor(cnpj, { metadata: { contato: '930.003.444-89' } });
     expect((await erase('93000344489')).desk.kept).toMatchObject([{ orderId: other.orderKey }]);
   });
 
-  it('remains exactly where the output says, and nowhere once these copies have expired', async () => {
+  it("an erased person's data remains only where the output says, and nowhere once those copies expire", async () => {
     await desk.db.query(`UPDATE envelopes SET excluir_em = now() - interval '1 day'`);
     const untouched = (await loadTable(pipelines.lake, 'credito.clientes')).metadata.snapshots.at(
       -1,
@@ -418,7 +418,7 @@ describe('a person who is in every capability', () => {
     expect(await placesWith(marks)).toEqual([]);
   });
 
-  it('does not come back with a rebuild or a rollback, and everyone else stays', async () => {
+  it("a rebuild or rollback does not bring back an erased person, and keeps everyone else's rows", async () => {
     await pipelines.run(clientes, { rebuild: true });
     await pipelines.run(limites, { rebuild: true });
     expect(await pipelines.rows('silver.limites', 'conta')).toEqual([{ conta: 'c2' }]);
@@ -430,7 +430,7 @@ describe('a person who is in every capability', () => {
   });
 });
 
-describe('a credit decision', () => {
+describe('erasure and credit decisions', () => {
   const request = async (applicationId: string, reason: string): Promise<void> => {
     const as = await desk.token('CRD01', 'models:decide');
     const { variables } = JSON.parse(await readFile(join(desk.home, 'models/giro.request.json'), 'utf8'));
@@ -451,7 +451,7 @@ describe('a credit decision', () => {
     await run(modelCommands, 'model', 'promote', 'giro', '1', '--reason', 'Primeira versão');
   });
 
-  it('is kept, and listed wherever it has the CPF', async () => {
+  it('erasure keeps a credit decision, and lists every location where it contains the CPF', async () => {
     const cpf = '52998224725';
     await request(`p-${cpf}`, `Sou o titular do CPF ${dotted(cpf)}`);
     await exportNow(desk);
@@ -461,13 +461,13 @@ describe('a credit decision', () => {
     expect(await placesWith([cpf, dotted(cpf)])).toEqual(listed(answer));
   });
 
-  it('is listed if its review only has the name', async () => {
+  it("erasure lists a credit decision's review that contains only the person's name", async () => {
     await request('p-2', 'Pedido de Gaspar Fiador, por telefone');
     expect(listed(await erase(gaspar, '--dry-run'))).toContain('database revisoes_decisao.pedido');
   });
 });
 
-describe('a signed PDF', () => {
+describe('personal data in signed PDFs', () => {
   const removeFiles = () =>
     removeExpiredMandates({
       db: desk.db,
@@ -476,7 +476,7 @@ describe('a signed PDF', () => {
       retentionDays: 3_650,
     });
 
-  it('is in the answer, and is listed until its file is removed', async () => {
+  it('a signed PDF appears in the subject access report, and erasure lists it until its file is removed', async () => {
     const cpf = '77100333342';
     const { key, signed } = await orderSignedBy('Zeca Testemunha', cpf);
     const sha256 = hash('sha256', signed);
@@ -492,7 +492,7 @@ describe('a signed PDF', () => {
     expect([listed(await erase(cpf)), await placesWith(['Zeca'])]).toEqual([[], []]);
   });
 
-  it('remains under a hold on another area, or if another order has it too', async () => {
+  it('erasure keeps a signed PDF if another area is under a legal hold, or if another order has the same file', async () => {
     const cpf = '77100666660';
     const { signed } = await orderSignedBy('Hugo Testemunha', cpf);
     await desk.upload(
@@ -516,7 +516,7 @@ describe('a signed PDF', () => {
     ]);
   });
 
-  it('is audited when it is only checked', async () => {
+  it('checking a signed PDF without storing it is recorded in the audit trail', async () => {
     const signed = signPdf(contractPdf(), authority.person('Osvaldo Outro', osvaldo));
     await desk.upload('/v1/signatures/check', await desk.own('mandates:read'), signed);
     const { rowCount } = await desk.db.query(
@@ -526,7 +526,7 @@ describe('a signed PDF', () => {
   });
 });
 
-describe("a mandate's texts", () => {
+describe("personal data in a mandate's free text", () => {
   const [cpf, company] = ['77100222273', '77100001000132'];
   const apply = (title: string, text: string) =>
     desk.apply({
@@ -544,7 +544,7 @@ describe("a mandate's texts", () => {
       ],
     });
 
-  it('have masked CPFs in a statement of powers', async () => {
+  it("a statement of powers masks the CPFs in a mandate's free text", async () => {
     await apply('Ata de 2020', `Administra a sócia de CPF ${dotted(cpf)}.`);
     const path = join(desk.home, 'poderes.xlsx');
     await desk.mandates(['statement', company, '--out', path]);
@@ -554,7 +554,7 @@ describe("a mandate's texts", () => {
     expect(text).toContain('a sócia de CPF ***.002.222-**');
   });
 
-  it('keep the person while they name them, and lose them in past versions', async () => {
+  it("erasure keeps a person whom a mandate's current text names, and removes them from past versions once it no longer does", async () => {
     const kept = { exitCode: 1, mandates: { kept: [{ record: company, ground: 'named_by_others' }] } };
     expect(await erase(cpf, '--dry-run')).toMatchObject(kept);
     await apply('Eleição de RITA MARCADA', 'Administra a sócia.');
@@ -605,7 +605,7 @@ it("replaces an instrument's id that names the person, and lists it while anothe
   expect(text).toContain('ata-brandao');
 });
 
-it('lists the person in alerts and among the members of a consórcio', async () => {
+it("erasure lists a person's CPF in alert silences and among the members of a consórcio", async () => {
   const cpf = '77100444411';
   await silence('sil_2', { table: `export_${cpf}` }, `Carga de ${dotted(cpf)}`);
   await desk.db.query(`CREATE SCHEMA consorcio; CREATE TABLE consorcio.consorciado (id int, documento char(14));
@@ -622,7 +622,7 @@ it('lists the person in alerts and among the members of a consórcio', async () 
   await desk.db.query('DROP SCHEMA consorcio CASCADE');
 });
 
-it("deletes a stream's events only where the declared field has the CPF, and lists the others", async () => {
+it("erasure deletes a stream's events only if the declared field holds the CPF, and lists the other matches", async () => {
   const cpf = '77100555590';
   const [own, others] = [
     `{"titular":{"cpf":"${cpf}"}}`,
@@ -655,12 +655,12 @@ it('refuses to search or export the audit trail for a period that ends before it
   }
 });
 
-describe('the lake', () => {
+describe('personal data in the lake', () => {
   const cpf = '01234567890';
   const why = ({ remaining }: Leftovers) =>
     Object.fromEntries(remaining.map((each) => [each.place, each.why]));
 
-  it('keeps and names what is only masked, undeclared, retained, held or pinned', async () => {
+  it('erasure keeps and lists lake data that is only masked, undeclared, within retention, under a legal hold or pinned by a tag', async () => {
     const undeclared = await loadCsv('outros.livre', `titular,n\n${cpf},1\n`, '--type', 'titular=long');
     expect(undeclared.notices).toContainEqual(expect.stringContaining('CPFs in titular are not declared'));
     expect((await loadCsv('outros.mascara', `cpf,n\n${cpf},1\n`, '--personal', 'cpf')).notices).toEqual([]);
@@ -704,7 +704,7 @@ describe('the lake', () => {
     expect(await pipelines.rows('outros.contratos', 'fim::VARCHAR AS fim')).toEqual([{ fim: '2999-01-01' }]);
   });
 
-  it('is in the record of processing, and explains who reads a model', async () => {
+  it("personal lake columns appear in the record of processing, and `access explain` shows why a SQL model's column is masked", async () => {
     const record = await run(access, 'access', 'record');
     expect(record).toContain('| participantes.documento | erased |');
     expect(record).toContain('| consorcio.consorciado.documento | kept |');

@@ -52,7 +52,7 @@ export default definePipeline({
 const files: Files = { 'connections.yml': '{}', 'pipelines/fees.ts': pipeline, 'files/ação 1.pem': 'x' };
 
 describe('a mounted configuration folder', () => {
-  it('has a name for every setting that takes a path', () => {
+  it('the configuration folder has a file name for every setting that takes a path', () => {
     const notTheBanks = ['LASTRO_HOME', 'LASTRO_CONFIG', 'LASTRO_POSTGRES_BIN'];
     const takingPaths = Object.entries(settings).flatMap(([name, { about }]) =>
       /^(\w+ )?(file|folder|path)\b|as a (file )?path|or a folder/i.test(about) && !notTheBanks.includes(name)
@@ -63,7 +63,7 @@ describe('a mounted configuration folder', () => {
     expect(takingPaths.filter((name) => !(name in layout))).toEqual([]);
   });
 
-  it('supplies the settings that are not set, and `lastro config` shows the source', async () => {
+  it('the configuration folder supplies unset settings, and `lastro config` shows it as their source', async () => {
     const root = await folderOf({ ...files, 'alert-rules.yaml': '', '.git/HEAD': '' });
     const env = { LASTRO_CONFIG: root, ALERT_RULES: 'off', LASTRO_PIPELINES: '' };
     const found = await configFolderSettings(env);
@@ -79,7 +79,7 @@ describe('a mounted configuration folder', () => {
     expect(sources).toMatchObject({ LASTRO_PIPELINES: 'folder', ALERT_RULES: 'environment' });
   });
 
-  it('follows the links of a Kubernetes volume, and reports one that leads nowhere', async () => {
+  it('follows the symlinks of a Kubernetes volume, and reports a broken one', async () => {
     const root = await folderOf({ '..data/pipelines/fees.ts': pipeline });
     await symlink('..data/pipelines', join(root, 'pipelines'));
     expect(await configFolderSettings({ LASTRO_CONFIG: root })).toHaveProperty('LASTRO_PIPELINES');
@@ -99,18 +99,18 @@ describe('a mounted configuration folder', () => {
     [{ 'identity.yml': '', 'identity.yaml': '' }, 'both set OIDC_IDENTITY_FILE'],
     [{ 'authorities.pem': 'text' }, 'expected certificates in PEM format'],
     [{ ...withManifest(files), 'connections.yml': '' }, 'connections.yml differs from SHA256SUMS'],
-  ])('refuses %j', async (given, problem) => {
+  ])('rejects a configuration folder with the files %j', async (given, problem) => {
     await expect(configFolderSettings({ LASTRO_CONFIG: await folderOf(given) })).rejects.toThrow(problem);
   });
 
   it.each([
     ['/no/such/folder', 'it does not exist'],
     ['https://bank.example/config', 'expected a path, or a URL such as s3://bucket/prefix'],
-  ])('refuses %s', async (source, problem) => {
+  ])('rejects %s as the configuration folder', async (source, problem) => {
     await expect(configFolderSettings({ LASTRO_CONFIG: source })).rejects.toThrow(problem);
   });
 
-  it('has its authorities trusted by a thread', async () => {
+  it("a worker thread trusts the CA certificates in the folder's authorities.pem", async () => {
     const certificates = await makeCertificates();
     const server = createServer(certificates.server, (_, reply) => reply.end('trusted')).listen(
       0,
@@ -167,7 +167,7 @@ describe('a configuration folder in S3', () => {
       env: { ...process.env, ...env },
     });
 
-  it('is downloaded once: a child process uses the copy of its parent', async () => {
+  it("an S3 configuration folder is downloaded once, and a child process reuses its parent's copy", async () => {
     const env = await upload(withManifest(files));
     const inherited = { ...env, ...(await configFolderSettings(env)) };
     const requests = s3.requests();
@@ -175,7 +175,7 @@ describe('a configuration folder in S3', () => {
     expect(s3.requests()).toBe(requests);
   });
 
-  it('stops a command with exit code 2 if it cannot be used', async () => {
+  it('a command exits with code 2 if the S3 configuration folder is unusable', async () => {
     await expect(lastro(await upload(files), 'config')).rejects.toMatchObject({
       code: 2,
       stderr: expect.stringContaining('it has no SHA256SUMS'),
@@ -189,11 +189,11 @@ describe('a configuration folder in S3', () => {
     ['an outdated manifest', { ...withManifest(files), 'logo.png': '' }, 'logo.png is not in SHA256SUMS'],
     ['a damaged manifest', { ...files, SHA256SUMS: 'abc' }, 'line 1: expected the output of sha256sum'],
     ['a misspelt name', withManifest({ 'conections.yml': '' }), 'did you mean connections.yml?'],
-  ])('refuses %s', async (_name, given, problem) => {
+  ])('rejects an S3 configuration folder with %s', async (_name, given, problem) => {
     await expect(configFolderSettings(await upload(given))).rejects.toThrow(problem);
   });
 
-  it('refuses a folder with an object that it may not read', async () => {
+  it('rejects an S3 configuration folder if access to one of its objects is denied', async () => {
     const env = await upload(withManifest(files));
     const key = [...s3.objects.keys()].findLast((each) => each.endsWith('fees.ts')) ?? '';
     s3.objects.set(key.replace('fees.ts', 'denied.ts'), Buffer.from(''));
@@ -201,7 +201,7 @@ describe('a configuration folder in S3', () => {
   });
 });
 
-describe('doctor', () => {
+describe('doctor on a configuration folder', () => {
   const statuses = async (given: Files, set: NodeJS.ProcessEnv = {}) => {
     const base = { LASTRO_CONFIG: await folderOf(given), OIDC_ISSUER: 'https://id.bank.example', ...set };
     const env = { ...base, ...(await configFolderSettings(base)) };
@@ -209,7 +209,7 @@ describe('doctor', () => {
     return Object.fromEntries(found.map(({ name, status }) => [name, status]));
   };
 
-  it('fails each file that is not what its name says', async () => {
+  it('doctor fails every configuration file whose content is invalid', async () => {
     const { NODE_EXTRA_CA_CERTS: _, ...checked } = layout;
     const names = Object.values(checked).map(([name = '']) => name);
     const given = Object.fromEntries(names.map((name) => [name.replace(/\/$/, '/a.ts'), 'not: [valid']));
@@ -219,7 +219,7 @@ describe('doctor', () => {
     });
   });
 
-  it('passes valid files, and warns of one that a setting replaces and of a folder that defines nothing', async () => {
+  it('doctor passes valid files, and warns about a file overridden by a setting and a subfolder that defines nothing', async () => {
     const shipped = (path: string) => readFile(join(import.meta.dirname, '../../..', path), 'utf8');
     const given = {
       ...files,

@@ -100,8 +100,8 @@ afterAll(async () => {
 
 const emptyFolder = (): Promise<string> => mkdtemp(join(root, 'empty-'));
 
-describe('in an empty folder', () => {
-  it('no command reports success on stored data, or creates a database', async () => {
+describe('commands in an empty folder', () => {
+  it('without an installation, no command that needs stored data succeeds or creates a database', async () => {
     const wrong: string[] = [];
     let refused = 0;
     for (const command of commands) {
@@ -117,7 +117,7 @@ describe('in an empty folder', () => {
     expect(refused).toBeGreaterThan(70);
   });
 
-  it('an empty DATABASE_URL is refused too, and stays empty', async () => {
+  it('a command refuses a DATABASE_URL that has no Lastro tables, and creates none', async () => {
     const url = server.url.replace(/lastro$/, 'postgres');
     const { exitCode, stderr } = await runInFolder(await emptyFolder(), ['audit', 'verify'], {
       DATABASE_URL: url,
@@ -129,7 +129,7 @@ describe('in an empty folder', () => {
     expect(rowCount).toBe(0);
   });
 
-  it('a home that holds only keys ignores itself in git, and a shared folder does not', async () => {
+  it('Lastro adds a .gitignore to a home folder that holds only keys, but not to a shared folder', async () => {
     const folder = await emptyFolder();
     execFileSync('git', ['init', '-q'], { cwd: folder });
     await runInFolder(folder, ['quorum', 'keys', 'list']);
@@ -140,8 +140,8 @@ describe('in an empty folder', () => {
   });
 });
 
-describe('in a subfolder of an installation', () => {
-  it('status names the installation, even beside a leftover cache folder', async () => {
+describe('commands in a subfolder of an installation', () => {
+  it("`lastro status` finds the parent folder's installation, even past a leftover cache folder", async () => {
     await mkdir(join(project, 'scripts', '.lastro', 'tmp'), { recursive: true });
     const { stdout, stderr } = await runInFolder(subfolder, ['status', '--json'], { LASTRO_PROT: '9000' });
     expect(JSON.parse(stdout)).toMatchObject({
@@ -153,7 +153,7 @@ describe('in a subfolder of an installation', () => {
     expect(await readdir(join(project, '.lastro'))).toContain('.gitignore');
   });
 
-  it('every command uses that installation', async () => {
+  it("every command run in a subfolder uses the parent folder's installation", async () => {
     const wrong: string[] = [];
     for (const command of commands) {
       const path = commandPath(command);
@@ -168,13 +168,13 @@ describe('in a subfolder of an installation', () => {
     expect((await runInFolder(project, ['access', 'list'])).stdout).toContain('area-CRD01');
   });
 
-  it('down says that the database is still in use', async () => {
+  it('`lastro down` reports that PostgreSQL is still running if another process uses it', async () => {
     const { exitCode, stdout } = await runInFolder(subfolder, ['down', '--json']);
     expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { stopped: [], running: ['PostgreSQL'] }]);
   });
 });
 
-it('new secrets survive a shell with --shell, and the error names the shell without it', async () => {
+it('the output of `secrets new --shell` survives shell evaluation; without the flag, the error blames the shell', async () => {
   const listKeys = async (...flags: string[]) => {
     const { stdout } = await runInFolder(root, ['secrets', 'new', ...flags]);
     const keys = execFileSync('sh', ['-c', `${stdout}\nprintf %s "$CERTIFICATE_KEYS"`], { encoding: 'utf8' });

@@ -8,13 +8,13 @@ it.each([
   ['LASTRO_DATABASE_URL', 'DATABASE_URL'],
   ['LASTRO_BACKUP_STOR', 'BACKUP_STORE'],
   ['lastro_home', 'LASTRO_HOME'],
-])('suggests a setting for %s, without showing the value', (name, meant) => {
+])('suggests the intended setting for the misspelt variable %s, without showing its value', (name, meant) => {
   expect(misspeltSettings({ [name]: 'secret' })).toEqual([
     `${name} is not a setting and is ignored; did you mean ${meant}?`,
   ]);
 });
 
-it('leaves settings and the variables of other programs alone', () => {
+it("does not warn about valid settings or other programs' variables", () => {
   const names =
     'PATH PORT HOME AWS_PROFILE AWS_ENDPOINT_URL_S3 LASTRO_RUN_BY LASTRO_SERVICE_HOST LASTRO_TOKEN';
   const env = Object.fromEntries(names.split(' ').map((name) => [name, 'x']));

@@ -154,37 +154,37 @@ describe('a process that starts on a restored database', () => {
     });
   });
 
-  it('does not decide an order again that was withdrawn later', async () => {
+  it('does not decide an order again if it was withdrawn after the restore point', async () => {
     expect((await area.read(keys.undecided)).body).toMatchObject({
       status: 'failed',
       failureReason: 'cancelada',
     });
   });
 
-  it('gives no quorum to a company whose mandate, or whose director, changed', async () => {
+  it('gives no quorum to a company if a restore lost a change to its mandate or its director', async () => {
     for (const company of [aurora, other])
       expect(await area.order(company)).toMatchObject({ status: 'processing', signingState: null });
   });
 
-  it('puts the open orders of such a company on hold, and no signature completes them', async () => {
+  it('open orders of a company with a lost mandate change are put on hold, and signatures do not complete them', async () => {
     await expect.poll(async () => (await area.read(keys.open)).body.presentation?.signable).toBe(false);
     expect((await area.sign(keys.open, aurora)).body.signingState).toBe('awaiting_signatures');
   });
 
-  it('counts what lost orders used of a limit', async () => {
+  it('orders lost in a restore still count against a period limit', async () => {
     expect((await area.order(limited, 20_000)).verdict).toBe('no_quorum');
   });
 
-  it('refuses the leaked secret', async () => {
+  it('rejects a leaked secret that was rotated after the restore point', async () => {
     const config = parseConfig({ ...site.env, WEBHOOK_SECRET: leaked });
     await expect(installationSecret(config, site.pool(), 'WEBHOOK_SECRET')).rejects.toThrow('does not match');
   });
 
-  it('does not start if it cannot read the journal, as with a replaced PERSON_ID_KEY', () => {
+  it('a process refuses to start if it cannot read the journal, as with a replaced PERSON_ID_KEY', () => {
     expect(String(startWithLeakedKey)).toMatch(/not starting.*PREVIOUS_PERSON_ID_KEYS/);
   });
 
-  it('keeps table readers narrowed, and access to personal columns ended', async () => {
+  it('a restore does not undo restrictions on table readers or the end of access to personal columns', async () => {
     const { metadata } = await site.withLake((lake) => loadTable(lake, 'dados.narrowed'));
     expect(metadata.properties['lastro.readers']).toBe('areas:JUR01');
     expect(metadata.properties['lastro.personal']).toContain('hidden');
@@ -194,13 +194,13 @@ describe('a process that starts on a restored database', () => {
   });
 
   it.each(['relatorios_programados', 'sessoes_portal'])(
-    'does not bring back the rows of %s',
+    'a restore does not bring back the deleted rows of %s',
     async (table) => {
       expect((await site.pool().query(`SELECT FROM ${table}`)).rowCount).toBe(0);
     },
   );
 
-  it('keeps an approval revoked, a model rolled back and its cut-off raised', async () => {
+  it("a restore does not undo an approval's revocation, a model's rollback or a raised cut-off", async () => {
     const db = site.pool();
     expect((await db.query('SELECT FROM respostas_revisao WHERE revogada_em IS NULL')).rowCount).toBe(0);
     expect((await currentRoles(db, 'giro')).champion).toBe(1);
@@ -209,7 +209,7 @@ describe('a process that starts on a restored database', () => {
 });
 
 describe('the reconciliation', () => {
-  it('lists what happened for each area, and does not ask again about what was confirmed', async () => {
+  it('reconciliation lists the lost operations of each area, and omits records that are already confirmed', async () => {
     await site.lastro('mandates', 'confirm', '900.000.303-25', '--reason', 'Entered by mistake');
     const { reconciliation } = await site.lastro<{ reconciliation: Reconciliation }>(
       ...['database', 'restored', '--reason', 'test'],
@@ -227,7 +227,7 @@ describe('the reconciliation', () => {
     expect(reconciliation).toMatchObject({ finished: true, unconfirmedMandates: 1 });
   });
 
-  it('narrows table readers again, and widens none', async () => {
+  it('reconciliation reapplies restrictions on table readers, but not wider access', async () => {
     const readersOf = (name: string) =>
       site.withLake(async (lake) => (await loadTable(lake, name)).metadata.properties['lastro.readers']);
     expect([await readersOf('dados.narrowed'), await readersOf('dados.widened')]).toEqual([
@@ -237,8 +237,8 @@ describe('the reconciliation', () => {
   });
 });
 
-describe('afterwards', () => {
-  it('another change does not release a company; the lost one does, from its original time', async () => {
+describe('operation after reconciliation', () => {
+  it("re-entering a lost change confirms the company and keeps the change's original time, but a different change does not confirm it", async () => {
     const unconfirmed = () => site.lastro<{ key: string; changedAt: string }[]>('mandates', 'unconfirmed');
     const [lost] = await unconfirmed();
     await applyMandates(site, mandatesOf({ suspended: true }));
@@ -258,7 +258,7 @@ describe('afterwards', () => {
     expect(await unconfirmed()).toHaveLength(1);
   });
 
-  it('an operator can release the limit of a lost order, but not of an existing one', async () => {
+  it('an operator can release the limit reserved by a lost order, but not by an existing one', async () => {
     const release = (key: string) =>
       site.attempt('database', 'release-limits', key, '--reason', 'Not signed');
     expect((await release(keys.lostOpen)).exitCode).toBe(0);
@@ -267,7 +267,7 @@ describe('afterwards', () => {
     expect((await release(orderKey)).exitCode).toBe(1);
   });
 
-  it('reports how long a change has waited for the store', async () => {
+  it('a metric reports how long a journal entry has waited to be published to the object store', async () => {
     const waited = async (): Promise<number> => {
       const metrics = await (await fetch(`${desk?.url}/metrics`)).text();
       return Number(/^lastro_journal_unpublished_seconds\S* (.+)$/m.exec(metrics)?.[1]);
@@ -285,7 +285,7 @@ describe('afterwards', () => {
     await expect.poll(waited).toBeLessThan(60);
   });
 
-  it("the journal names no person, and only the desk's segments expire", async () => {
+  it("the journal contains no personal data, and only the order desk's segments expire", async () => {
     await stop();
     await site.withLake(async ({ store }) => {
       const journal = openJournal(parseConfig(site.env), site.pool(), store);

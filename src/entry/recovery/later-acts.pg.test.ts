@@ -35,7 +35,7 @@ const prohibition = {
 
 const subscription = '/v1/mandates/worklist/subscription';
 
-describe('two restores to before later acts', () => {
+describe('two successive restores that undo the same later operations', () => {
   let site: Installation;
   let snapshots: Snapshots;
   let desk: Desk;
@@ -184,45 +184,45 @@ describe('two restores to before later acts', () => {
     await site?.close();
   });
 
-  it('signs no statement, and does not call all records confirmed, before anything has noticed the restore', () => {
+  it('`mandates statement` and `mandates unconfirmed` refuse to run on a restored database before reconciliation', () => {
     const refused = { exitCode: 1, error: expect.stringContaining('lastro database restored') };
     expect(early).toMatchObject({ statement: refused, unconfirmed: refused });
   });
 
-  it('gives no quorum to a branch whose head office was closed', async () => {
+  it('gives no quorum to a branch whose head office was closed after the restore point', async () => {
     expect((await area.order(branch)).waiting?.reason).toBe('waiting_partner');
   });
 
-  it('does not reuse a kept answer that a newer one contradicted', async () => {
+  it('does not reuse a saved review answer that was contradicted after the restore point', async () => {
     expect((await area.order(reserved)).waiting?.reason).toBe('needs_review');
   });
 
-  it('leaves a rejected change rejected', async () => {
+  it('a rejected mandate change stays rejected after a restore', async () => {
     expect(await call('GET', `/v1/mandates/changes/${ids.change}`)).toMatchObject({ status: 'rejected' });
   });
 
-  it('leaves a cancelled subscription cancelled', async () => {
+  it('a cancelled e-mail subscription stays cancelled after a restore', async () => {
     expect(await call('GET', subscription)).toMatchObject({ subscription: null });
   });
 
-  it('leaves an ended silence ended', async () => {
+  it('an ended alert silence stays ended after a restore', async () => {
     expect(JSON.stringify(await call('GET', '/v1/silences'))).not.toContain(ids.silence);
   });
 
-  it('lists the lost file of a signed order', () => {
+  it('reconciliation lists a signed order whose uploaded file was lost', () => {
     expect(reconciliation.undone.filter(({ id }) => id === ids.signed)).toMatchObject([
       { reapplied: true, text: 'signed' },
       { area: 'JUR01', reapplied: false, text: expect.stringContaining('upload it again') },
     ]);
   });
 
-  it('lists an open order that has lost a signature', () => {
+  it('reconciliation lists an open order that lost a signature', () => {
     expect(reconciliation.undone.filter(({ id }) => id === ids.open)).toMatchObject([
       { area: 'JUR01', reapplied: false, text: 'received signatures; report them again' },
     ]);
   });
 
-  it('leaves a denied request for personal columns denied', async () => {
+  it('a denied request for personal columns stays denied after a restore', async () => {
     expect((await site.pool().query('SELECT situacao FROM acessos_dados')).rows).toEqual([
       { situacao: 'recusado' },
     ]);
@@ -234,7 +234,7 @@ describe('two restores to before later acts', () => {
     expect(JSON.stringify(rows)).not.toMatch(new RegExp(`${erasedFirst}|${erasedLater}|Caio`));
   });
 
-  it('does not list as lost a change that the erasures have made again', async () => {
+  it('reconciliation does not list a mandate change as lost if replaying the erasures has recreated it', async () => {
     expect(reconciliation.undone.filter(({ id }) => id === former.cnpj)).toEqual([]);
     expect((await area.order(former)).verdict).toBe('quorum');
   });

@@ -32,7 +32,7 @@ test.each([
   ['restricao', false, [0, 'Não']],
   ['vinculo', 'autonomo', ['autonomo ', 'Autônomo', 'AUTONOMO']],
   ['vinculo', null, ['', '  ']],
-])('%s: every spelling of %j is decided alike', async (variable, value, spellings) => {
+])('for the variable %s, every spelling of %j gets the same decision', async (variable, value, spellings) => {
   const { score, decision } = await apply({ [variable]: value });
   expect(score === (await apply({})).score).toBe(value === false);
   for (const spelling of spellings)
@@ -49,16 +49,19 @@ test.each([
   ['restricao', null],
   ['atrasos', -1],
   ['atrasos', 9_999],
-])('%s: %j, which training never saw, is named and referred', async (variable, value) => {
-  expect(await apply({ renda: 9_000, [variable]: value })).toMatchObject({
-    decision: 'refused',
-    outcome: 'pending',
-    referred: true,
-    unknown: [{ variable, value, treatment: 'refer' }],
-  });
-});
+])(
+  'an application whose %s is %j, a value unseen in training, is referred and the value is reported',
+  async (variable, value) => {
+    expect(await apply({ renda: 9_000, [variable]: value })).toMatchObject({
+      decision: 'refused',
+      outcome: 'pending',
+      referred: true,
+      unknown: [{ variable, value, treatment: 'refer' }],
+    });
+  },
+);
 
-test('a declared policy scores an unknown value, over HTTP and in a batch alike', async () => {
+test('a declared policy for unknown values gives the same score over HTTP and in a batch', async () => {
   const { declaration } = await readProvenance(desk.db, await findVersion(desk.db, 'x', '1'));
   const { variables } = declaration;
   await desk.define({
@@ -203,7 +206,7 @@ test('a stored version scores an unseen kind of number as before, and names it',
   ]);
 });
 
-test('a stored version reads other spellings as the worst known one, and names what it does not know', async () => {
+test('a previously stored model scores a new spelling as its worst known variant, and reports unknown values', async () => {
   const bin = (values, points) => ({ values, points, good: 9, bad: 9, woe: points });
   const missing = { missing: true, points: 0, good: 0, bad: 0, woe: 0 };
   const characteristic = (variable, ...bins) => ({
@@ -230,7 +233,7 @@ test('a stored version reads other spellings as the worst known one, and names w
   });
 });
 
-test('reasons are sentences for the bin, and only for variables that mattered', async () => {
+test("refusal reasons describe the applicant's bin, and cover only the variables that lowered the score", async () => {
   const { explanation, reasons } = await apply({ renda: 1_600, atrasos: 5, restricao: true });
   expect(reasons.map(({ variable }) => variable).sort()).toEqual(['atrasos', 'renda', 'restricao']);
   for (const sentence of [
@@ -244,7 +247,7 @@ test('reasons are sentences for the bin, and only for variables that mattered', 
   );
 });
 
-test('an application of blanks is referred, and the answer to its review becomes its outcome', async () => {
+test('an application with only blank values is referred, and its review determines the outcome', async () => {
   const { decisionId, referred } = await desk.apply('x', {
     atrasos: null,
     renda: null,
@@ -265,7 +268,7 @@ test('an application of blanks is referred, and the answer to its review becomes
   );
 });
 
-test('a monitor without dates says that it measured nothing, and then measures the rows loaded since training', async () => {
+test('monitoring a model without dates reports that nothing was measured, then measures rows loaded after training', async () => {
   await desk.db.query('DELETE FROM decisoes_credito');
   await expect(desk.model('monitor', 'x', '--check')).rejects.toThrow('nothing was measured');
   const later = applicants(500).map((each, at) => ({
@@ -281,7 +284,7 @@ test('a monitor without dates says that it measured nothing, and then measures t
   );
 });
 
-test('a card with hundreds of categories scores a batch within the default memory', async () => {
+test('a scorecard with hundreds of categories scores a batch within the default memory limit', async () => {
   const draw = seeded(2);
   const wide = ['cidade', 'regiao', 'faixa', 'ocupacao', 'loja', 'empregador'];
   const rows = Array.from({ length: 10_000 }, () => {

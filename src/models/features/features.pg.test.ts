@@ -164,14 +164,14 @@ const decideAt = async (customer, at) => {
   return { score, ...Object.fromEntries(parts.map(({ variable, value }) => [variable, value])) };
 };
 
-test('training joins what was known at each application, however the CPF is written, and is reproduced', async () => {
+test('training uses only the data known at each application, matches any CPF format, and is reproducible', async () => {
   expect(await trainingRows()).toMatchObject(customers.map((each) => expected(each, each.at)));
   const { evaluation, versionId } = await desk.model('show', 'pf', '1');
   expect(evaluation.auc).toSatisfy((auc) => auc > 0.65 && auc < 0.85);
   expect((await desk.model('reproduce', 'pf', '1')).found).toBe(versionId);
 });
 
-test('training, a batch and a decision give the same features and score for a customer and an instant', async () => {
+test('training, batch scoring and a single decision give the same features and score for the same customer and time', async () => {
   const trained = await trainingRows();
   for (const [turn, at] of instants.entries()) {
     await desk.model(
@@ -227,7 +227,7 @@ test('rows that become known after an application never change its features, and
   expect(await decideAt(cpf, at + 32 * dayMs)).toMatchObject({ nota: null });
 });
 
-test('a request is refused for an invalid CPF or a feature of its own, and may send all variables instead', async () => {
+test('a decision request is rejected if its CPF is invalid or it also sends a feature, but may send all variables instead of a customer', async () => {
   expect((await post({ customer: '111' })).body.violations).toMatchObject([{ pointer: '/customer' }]);
   expect(
     (await post({ customer: customers[0].cpf, variables: { nota: 900 } })).body.violations,
@@ -242,11 +242,11 @@ test.each([
   [{ values: { x: { latest: 'CPF' } } }, 'only finds the customer'],
   [{ maxAgeDays: undefined }, 'expected `maxAgeDays`'],
   [{ values: { x: { aggregate: 'sum', days: 1 } } }, 'the `column` to sum'],
-])('the definition %j is refused', (change, message) => {
+])('a feature definition with %j is rejected', (change, message) => {
   expect(() => defineFeatures({ ...bureau, ...change })).toThrow(message);
 });
 
-test('a batch refers the rows without a valid CPF, and refuses an instant in the future', async () => {
+test('batch scoring refers rows without a valid CPF to a person, and rejects a time in the future', async () => {
   const { cpf } = customers[3];
   const keys = [cpf, `${cpf.slice(0, 10)}${(Number(cpf[10]) + 1) % 10}`, '11111111111', 'n/d', ''];
   await desk.load('c.lote', csvOf(keys.map((each, id) => ({ id, cpf: each }))), '--personal', 'cpf');
@@ -260,7 +260,7 @@ test('a batch refers the rows without a valid CPF, and refuses an instant in the
   await expect(score('2999-01-01T00:00:00Z')).rejects.toThrow('is in the future');
 });
 
-test('training gives no features to a few applications without a CPF, and refuses many', async () => {
+test('training leaves features null if a few applications lack a CPF, and fails if many do', async () => {
   const without = (count) =>
     trainingRows({
       ...model,
@@ -270,14 +270,14 @@ test('training gives no features to a few applications without a CPF, and refuse
   await expect(without(500)).rejects.toThrow('in 500 of 2400 rows, such as proposta_id 0');
 });
 
-test('a `where` value of another type than its column is refused', async () => {
+test("a `where` value whose type differs from its column's is rejected", async () => {
   const atrasos = { aggregate: 'count', days: 7, where: { valor: 'alto' } };
   await expect(
     trainingRows({ ...model, features: [bureau, { ...events, values: { ...events.values, atrasos } }] }),
   ).rejects.toThrow('expected valor to be comparable with "alto"');
 });
 
-test('the gate objects to a feature that matches no row or reads a protected column, and the report defines them', async () => {
+test('the gate objects to a feature that matches no row or reads a protected column, and the report shows how each is computed', async () => {
   await desk.load(
     'c.cadastro',
     csvOf(
@@ -310,7 +310,7 @@ test('the gate objects to a feature that matches no row or reads a protected col
   );
 });
 
-test('rows count whatever their spelling or missing event time, a CNPJ is no CPF, and ties do not depend on other values', async () => {
+test('features include rows with variant spellings or no event time, never match a CNPJ as a CPF, and break ties independently of other features', async () => {
   const row = { cpf: '000.000.001-91', em: '2025-01-20', ref: '2025-01-19', tipo: 'atraso', a: 9, b: 1 };
   const rows = [row, { ...row, tipo: 'Atráso', a: 1, b: 5 }, { ...row, ref: '', em: '2025-01-18' }];
   await desk.load(
@@ -331,7 +331,7 @@ test('rows count whatever their spelling or missing event time, a CNPJ is no CPF
   expect(await valuesWith({ dropped: { latest: 'a' } })).toEqual({ nota: 5, atrasos: 3 });
 });
 
-test('a champion is monitored and compared by its own features after they are redefined', async () => {
+test('a champion is monitored and compared using its original features after they are redefined', async () => {
   const define = (features) => desk.define({ ...model, name: 'mudado', features });
   const monitor = (...flags) => desk.model('monitor', 'mudado', '--as-of', '2025-06-30', ...flags);
   await define(model.features);
@@ -347,7 +347,7 @@ test('a champion is monitored and compared by its own features after they are re
   await expect(desk.model('train', 'mudado', '--as-of', '2999-01-01')).rejects.toThrow('is in the future');
 });
 
-test('a protected code is compared by value, even if most applicants share the highest', async () => {
+test("a protected attribute's numeric codes stay separate groups, even if most applicants have the highest code", async () => {
   await trainingRows({
     ...model,
     applications: model.applications.replace('cpf,', 'cpf, CASE WHEN id % 10 = 0 THEN 1 ELSE 2 END AS sexo,'),
@@ -359,7 +359,7 @@ test('a protected code is compared by value, even if most applicants share the h
   ]);
 });
 
-test('spellings of a group are one segment, and a cut-off that is unfair to it gets a warning', async () => {
+test('variant spellings of a group form one segment, and a cut-off that is unfair to it triggers a warning', async () => {
   const grupo = `CASE WHEN NOT mau THEN 'Sul' WHEN id % 2 = 0 THEN 'Norte' ELSE 'norte ' END AS regiao`;
   const applications = model.applications.replace('cpf,', `cpf, ${grupo},`);
   await desk.define({ ...model, name: 'grupos', applications, groups: ['regiao'] });
@@ -373,7 +373,7 @@ test('spellings of a group are one segment, and a cut-off that is unfair to it g
   expect(stderr).toContain('applicants whose regiao is Norte are approved');
 });
 
-test('a batch reads blank text as a missing number, and refuses other text', async () => {
+test('batch scoring treats blank text in a numeric variable as missing, and rejects other text', async () => {
   await desk.define({
     ...model,
     name: 'texto',
@@ -396,7 +396,7 @@ test('a batch reads blank text as a missing number, and refuses other text', asy
 });
 
 describe('personal data', () => {
-  test('cannot become a feature, a variable or an id', async () => {
+  test('a personal column cannot be used as a feature, a variable or an id', async () => {
     const named = { ...bureau, values: { nota: { latest: 'nome' } } };
     await expect(trainingRows({ ...model, features: [named, events] })).rejects.toThrow(
       'personal columns nome',
@@ -423,7 +423,7 @@ describe('personal data', () => {
     await expect(trainingRows({ ...model, area: 'CRD02' })).rejects.toThrow('c.bureau is restricted');
   });
 
-  test('in decisions and batch scores is found by the CPF, which they do not store', async () => {
+  test("a person's decisions and batch scores are found by CPF, although they do not store it", async () => {
     const { id, cpf } = customers[100];
     const score = (from) => desk.model('score', 'pf', '--from', from, '--key', 'id', '--table', 'c.notas');
     const erase = async () => {
@@ -450,7 +450,7 @@ describe('personal data', () => {
     expect(later.expiring.map(({ place }) => place)).toContain('lake c.notas');
   });
 
-  test('is neither looked up nor shown once its column is protected', async () => {
+  test('a feature is neither looked up nor shown once its column is declared personal', async () => {
     const { cpf } = customers[1];
     const today = dayOf(Date.now() - 2 * dayMs);
     await loadReports([{ cpf: punctuated(cpf), nome: 'Ana', referencia: today, chegada: today, nota: 333 }]);

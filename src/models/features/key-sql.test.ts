@@ -19,7 +19,7 @@ test.each([
           .padStart(8, '0'),
       ),
   ],
-] as const)('a table and a request read a %s alike', async (keyType, documentOf) => {
+] as const)('SQL and request validation normalise a %s in the same way', async (keyType, documentOf) => {
   const texts = Array.from({ length: 60 }, (_, at) => documentOf(at))
     .flatMap((valid, at) => [
       valid,

@@ -73,7 +73,7 @@ describe('the variables of a version', () => {
     proposal = await propose('base', rows);
   });
 
-  test('are proposed without identifiers, with protected attributes marked and proxies remarked on', () => {
+  test('a proposed model skips identifiers, marks protected attributes and lists proxies', () => {
     expect(proposal.skipped).toMatchObject({
       numero_contrato: 'it is an identifier',
       column_1: 'it is an identifier',
@@ -85,7 +85,7 @@ describe('the variables of a version', () => {
     expect(proposal.proxies).toEqual(['idade', 'ano_nascimento', 'cep']);
   });
 
-  test('raise an objection if they leak the outcome, unless that is justified', async () => {
+  test('the gate objects to a variable that leaks the outcome, unless it has a justification', async () => {
     expect(await objectionsTo(definition('vaza', 'c.base', { dias_em_atraso_hoje: {} }))).toEqual([
       expect.stringMatching(/^dias_em_atraso_hoje predicts too well/),
     ]);
@@ -111,7 +111,7 @@ describe('the variables of a version', () => {
       { restricao: {}, sexo: { kind: 'category', protected: true } },
       /sexo is 1 are approved 0\.00 times/,
     ],
-  ])('raise an objection for %s', async (name, variables, objection) => {
+  ])('the gate objects to a model with %s', async (name, variables, objection) => {
     const model = name.replaceAll(' ', '_');
     expect(await objectionsTo(definition(model, 'c.base', variables))).toEqual([
       expect.stringMatching(objection),
@@ -119,7 +119,7 @@ describe('the variables of a version', () => {
   });
 });
 
-test('a proposal keeps the columns that tell the gate that nobody was explored', async () => {
+test('a proposed model keeps the columns that let the gate detect that no refused applicants were explored', async () => {
   const rows = applicants(3_000).map((each, at) => ({
     proposta_id: at,
     aprovada: !each.restricao,
@@ -161,7 +161,7 @@ describe('versions of one model', () => {
     await change('promote', '1');
   });
 
-  test('are compared with the champion at the time of the promotion', async () => {
+  test('a version is compared with whichever version is champion at the time of its promotion', async () => {
     const worse = /not better than the champion beyond chance: AUC 0\.6\d+ against 0\.7\d+/;
     expect((await post('promote', { version: 2 })).body.detail).toMatch(
       /not been compared with the champion, version 1/,
@@ -181,7 +181,7 @@ describe('versions of one model', () => {
     expect(await report('governo', '1')).toContain('Maiores correlações');
   });
 
-  test('each keep their cut-off, which a rollback restores, prints and audits', async () => {
+  test('each version keeps its own cut-off, which a rollback restores, prints and audits', async () => {
     await change('cut-off', '560');
     expect(await change('promote', '2', '--despite-objections')).toContain('approves from 510 points');
     await change('cut-off', '555');
@@ -197,7 +197,7 @@ describe('versions of one model', () => {
     );
   });
 
-  test('say what an unchanged cut-off means after defaults rise, and keep one that is a probability', async () => {
+  test('training shows the default probability of an unchanged cut-off after defaults rise, and a cut-off set as a probability carries over to the next champion', async () => {
     await desk.load('c.ano', dated(applicants(6_000, { seed: 3, shift: 1 }), 12));
     const [now, before] = [
       ...(await train(all, { from: 500 }, '2025-06-30')).matchAll(
@@ -222,7 +222,7 @@ describe('versions of one model', () => {
   });
 });
 
-test('cut-offs of release 0.3 belong to the versions that decided by them', async () => {
+test('cut-offs stored by release 0.3 are attributed to the versions that used them', async () => {
   const promote = async (change) => {
     const { number } = await givenVersion(desk.db, change);
     await desk.model('promote', 'giro', String(number), '--reason', 'x', '--despite-objections');
@@ -244,7 +244,7 @@ test('cut-offs of release 0.3 belong to the versions that decided by them', asyn
   expect(cutOffs).toEqual([600, 600, 510, 560]);
 });
 
-test("a new version's days are São Paulo's", async () => {
+test('a new version assigns applications to dates in São Paulo time', async () => {
   const applications =
     "SELECT *, mau = 1 AS inadimplente, TIMESTAMPTZ '2025-01-31 22:00:00-03' AS data_proposta FROM c.base";
   await objectionsTo(definition('noite', 'c.base', { renda: {} }, { applications }));
@@ -254,7 +254,7 @@ test("a new version's days are São Paulo's", async () => {
   expect(rows).toEqual([{ month: '2025-01-01' }]);
 });
 
-describe('after a change of champion', () => {
+describe('changing the champion', () => {
   const change = (...words) => desk.model(...words, '--reason', 'x');
   const promote = (number) => change('promote', 'volta', String(number), '--despite-objections');
   const rollback = async () => (await change('rollback', 'volta')).champion;
