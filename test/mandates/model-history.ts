@@ -1,6 +1,7 @@
 /** The reference model of the mandate at a past instant, written from "When a signature counts" in docs/orders.md. */
+import { isDeepStrictEqual } from 'node:util';
 import { distinct } from './model-party.ts';
-import { instrumentsFrom } from './model-terms.ts';
+import { instrumentsFrom, termsOf } from './model-terms.ts';
 import { type Company, type Entry, type Grant, type Instrument, sections, type World } from './story.ts';
 
 export type Version = { at: number; world: World };
@@ -42,6 +43,20 @@ const correctedInstrument = (forms: (Instrument | undefined)[]): object[] => {
   return [{ ...forms.find(Boolean), from: last?.from, until: last?.until, revokedAt }];
 };
 
+/**
+ * A representative who was moved to another instrument, or got a delegator, also takes the revocation that they
+ * inherit in the last version that has them.
+ */
+const withInheritedRevocation = (history: Company[], forms: (Form | undefined)[], entry: Form): Form => {
+  const record = history[forms.findLastIndex(Boolean)];
+  const last = record && termsOf(record, 0).find(({ key }) => key === entry.key);
+  if (!last) return entry;
+  const isMoved = last.instrument !== undefined && last.instrument !== entry.instrument;
+  const gotDelegator = !!last.delegatedBy && !isDeepStrictEqual(last.delegatedBy, entry.delegatedBy);
+  if (!isMoved && !gotDelegator) return entry;
+  return { ...entry, revokedAt: Math.min(entry.revokedAt ?? Infinity, last.revokedAt) };
+};
+
 /** A representative who was removed stays within the term that the instruments gave them at the time. */
 const asWhenRemoved = (history: Company[], forms: (Form | undefined)[], entry: Form): object => {
   const record = history[forms.findLastIndex(Boolean)];
@@ -73,7 +88,9 @@ export const worldAt = (versions: Version[], at: number): World => {
           if (section === 'instruments') return correctedInstrument(forms);
           const found = corrected(history, forms);
           return section === 'people'
-            ? found.map((one) => asWhenRemoved(history, forms, one as Form))
+            ? found.map((one) =>
+                asWhenRemoved(history, forms, withInheritedRevocation(history, forms, one as Form)),
+              )
             : found;
         });
       Object.assign(record, { [section]: entries });

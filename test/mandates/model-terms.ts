@@ -35,7 +35,7 @@ const compare = (a: number, b: number): number => Number(a > b) - Number(a < b);
 
 export const chainOf = (term: Term | undefined): Term[] => (term ? [term, ...chainOf(term.source)] : []);
 
-const termsOf = (record: Company, now: number): Term[] => {
+export const termsOf = (record: Company, now: number): Term[] => {
   const grantsOf = (who: string, role: string): Term[] =>
     record.people.filter((one) => one.who === who && plain(one.role) === plain(role)).map(linked);
   const sourceOf = ({ delegatedBy, instrument }: Grant, from: number): Term | undefined => {
