@@ -1,4 +1,4 @@
-# The compiled package, without sandbox, embedded PostgreSQL and build tools. See docs/production.md.
+# The compiled package, without sandbox, embedded PostgreSQL and build tools. See docs/operations/production.md.
 ARG NODE_IMAGE=node:24.21.0-trixie-slim
 
 FROM ${NODE_IMAGE} AS build

@@ -72,7 +72,7 @@ const makeSettings = (
   });
   Validations.of(settings).acknowledge({
     id: 'AwsSolutions-SMG4',
-    reason: 'Commands of Lastro rotate the signing keys, with an overlap: docs/quorum-certificate.md.',
+    reason: 'Commands of Lastro rotate the signing keys, with an overlap: docs/desk/quorum-certificate.md.',
   });
   return settings;
 };

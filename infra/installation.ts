@@ -62,13 +62,13 @@ export type Installation = Place & {
   /** The networks that may call the API: those of the areas' systems and of portal users. */
   readonly callers: readonly string[];
   readonly issuer: string;
-  /** YAML that maps roles to scopes and areas (docs/identity.md). Without it or `issuerFiltersScopes`, a portal sign-in grants nothing. */
+  /** YAML that maps roles to scopes and areas (docs/operations/identity.md). Without it or `issuerFiltersScopes`, a portal sign-in grants nothing. */
   readonly identity?: string;
   /** The issuer gives each person only the scopes that they may have. */
   readonly issuerFiltersScopes?: boolean;
   readonly partnersUrl: string;
   /**
-   * The configuration folder (docs/production.md) by region, in a bucket of that region, with the bucket's KMS key if it
+   * The configuration folder (docs/operations/production.md) by region, in a bucket of that region, with the bucket's KMS key if it
    * has one. Give each version its own prefix: changing it replaces the tasks.
    */
   readonly configFolders?: Readonly<
@@ -76,7 +76,7 @@ export type Installation = Place & {
   >;
   /** Keys of the secret `lastro/settings`, besides those from `lastro secrets new`. */
   readonly secretSettings: readonly string[];
-  /** Other settings (docs/configuration.md). Those in `description/settings.ts` override them. */
+  /** Other settings (docs/reference/configuration.md). Those in `description/settings.ts` override them. */
   readonly settings: Readonly<Record<string, string>>;
   /** The e-mail address for security findings, budget alerts and outages that Lastro cannot report itself. */
   readonly alertsTo: string;

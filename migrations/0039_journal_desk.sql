@@ -1,5 +1,5 @@
 -- compatible
--- The journal also records what the desk takes away (docs/recovery.md). Entries have ids and hashes, and no free text.
+-- The journal also records what the desk takes away (docs/operations/recovery.md). Entries have ids and hashes, and no free text.
 -- Kinds that start with `desk.` expire with the backups.
 
 CREATE FUNCTION journal_placed_orders() RETURNS trigger LANGUAGE plpgsql AS $$

@@ -1,5 +1,5 @@
 -- compatible
--- Ended grants to see personal columns, and deleted report schedules, stay so after a restore (docs/recovery.md).
+-- Ended grants to see personal columns, and deleted report schedules, stay so after a restore (docs/operations/recovery.md).
 
 CREATE FUNCTION journal_ended_access() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

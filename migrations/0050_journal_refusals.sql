@@ -1,5 +1,5 @@
 -- compatible
--- More acts that a restore must not undo, or must list as lost (docs/recovery.md).
+-- More acts that a restore must not undo, or must list as lost (docs/operations/recovery.md).
 
 CREATE FUNCTION journal_rejected_change() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

@@ -1,6 +1,6 @@
 -- compatible
 -- The journal names a person only by a keyed hash. If a restore loses the record of somebody whose CPF the database does
--- not have, that hash is the key of their row in `unconfirmed_mandates` until a mandate names them (docs/recovery.md).
+-- not have, that hash is the key of their row in `unconfirmed_mandates` until a mandate names them (docs/operations/recovery.md).
 
 -- The HMAC keys of those hashes, padded as in RFC 2104. They decrypt nothing, and are deleted with the last such row.
 CREATE TABLE lost_subject_keys (

@@ -1,4 +1,4 @@
-# Alert routing. Every matching route notifies its receiver. See docs/monitoring.md.
+# Alert routing. Every matching route notifies its receiver. See docs/operations/monitoring.md.
 receivers:
   renata:
     name: Renata Prado

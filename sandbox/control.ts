@@ -107,5 +107,5 @@ export const handleControl = (deps: ControlDeps, asked: Asked): HttpResponse => 
     const match = method === asked.method ? path.exec(asked.path) : null;
     if (match) return answer(deps, asked, decodeURIComponent(match[1] ?? ''));
   }
-  return json(404, { error: 'no such path; see docs/sandbox.md' });
+  return json(404, { error: 'no such path; see docs/start/sandbox.md' });
 };

@@ -97,7 +97,7 @@ const service: Omit<Kind, 'bens'> = {
 };
 
 /**
- * Groups that every generated database has. Those starting in 2027 match the examples in `docs/consorcio.md`.
+ * Groups that every generated database has. Those starting in 2027 match the examples in `docs/desk/consorcio.md`.
  */
 const named: readonly (Kind & { codigo: string; vendidas: number })[] = [
   {

@@ -7,7 +7,7 @@ import { errorsPage, httpApiPage } from './http-api.ts';
 import { tablesPage } from './tables.ts';
 
 const pages = {
-  'docs/configuration.md': configurationDocs(),
+  'docs/reference/configuration.md': configurationDocs(),
   'docs/reference/commands.md': await commandsPage(),
   'docs/reference/errors.md': errorsPage(),
   'docs/reference/http-api.md': await httpApiPage(),

@@ -14,7 +14,7 @@ export const httpApiPage = async (): Promise<string> => {
   );
   return page(
     'HTTP API',
-    'Routes and the scopes that they require. Request and response schemas are in [openapi.json](../../surface/current/openapi.json); a running API serves it at `/openapi.json` and shows it at `/docs`. Start with the [order API guide](../orders.md).',
+    'Routes and the scopes that they require. Request and response schemas are in [openapi.json](../../surface/current/openapi.json); a running API serves it at `/openapi.json` and shows it at `/docs`. Start with the [order API guide](../desk/orders.md).',
     [...Map.groupBy(operations, ({ tags }) => tags?.[0] ?? 'other')].flatMap(([tag, group]) => [
       `## ${tag.replace(/^./, (first) => first.toUpperCase())}`,
       table(

@@ -7,7 +7,7 @@ export const tablesPage = async (): Promise<string> => {
   const tables: Record<string, Record<string, string>> = JSON.parse(await readFile(file, 'utf8'));
   return page(
     'Lake tables',
-    'The built-in tables and their Iceberg types. Column names are Portuguese; see the [glossary](../glossario.md). `lastro table NAME` describes any table, including your own.',
+    'The built-in tables and their Iceberg types. Column names are Portuguese; see the [glossary](../start/glossario.md). `lastro table NAME` describes any table, including your own.',
     Object.entries(tables).flatMap(([name, columns]) => [
       `## ${code(name)}`,
       table(

@@ -29,7 +29,7 @@ export const archiveRun: RunKind<ArchiveInput> = {
   subject: ({ table }) => table,
   command: (input) => ['archive', 'run', ...commandOptions(input), '--compact', '--check', '--json'],
   failure: (table) => `Archiving of ${table} failed`,
-  docs: 'docs/archive.md',
+  docs: 'docs/desk/archive.md',
   retry: { retryDelaySeconds: 300, retryDelayMaxSeconds: 1_800 },
 };
 

@@ -32,7 +32,7 @@ export const consolidateRun: RunKind<ConsolidateInput> = {
   subject: ({ table }) => table,
   command: ({ source, ...options }) => ['consolidate', source, ...commandOptions(options), '--json'],
   failure: (table) => `Consolidation of ${table} failed`,
-  docs: 'docs/consolidate.md',
+  docs: 'docs/data/consolidate.md',
 };
 
 export const consolidateAssist = assistKind('consolidate', consolidateRun.docs);

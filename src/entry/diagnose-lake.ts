@@ -24,7 +24,7 @@ export const checkTableReaders = async (config: Config) => {
       {
         names: open,
         found: 'every area can read',
-        advice: 'Declare `readers` in their pipelines, or in LAKE_POLICIES; see docs/data.md.',
+        advice: 'Declare `readers` in their pipelines, or in LAKE_POLICIES; see docs/data/access.md.',
       },
       {
         names: closed,

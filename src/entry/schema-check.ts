@@ -11,7 +11,7 @@ import { compatibilitySettings } from './compatibility.ts';
 
 type Finding = { status: 'ok' | 'warn' | 'fail'; found: string; advice?: string };
 
-const guide = 'docs/upgrading.md';
+const guide = 'docs/operations/upgrading.md';
 
 /** Reports whether this release can use the database's schema as it is. */
 export const schemaFinding = async (config: Config, db: Db): Promise<Finding> => {

@@ -96,7 +96,7 @@ export const lakeRoutes =
           problems: ['query-invalid', 'too-much-work'],
           summary: 'Run a SQL query over the lake',
           description:
-            "One SELECT in DuckDB's dialect. The query sees only the rows and columns that the token may see; personal columns are masked unless access to them has been granted. Values are encoded as in `docs/sql.md`: decimals and integers beyond 2^53 are text.",
+            "One SELECT in DuckDB's dialect. The query sees only the rows and columns that the token may see; personal columns are masked unless access to them has been granted. Values are encoded as in `docs/data/sql.md`: decimals and integers beyond 2^53 are text.",
         },
         { serialPerClient: true },
       ),

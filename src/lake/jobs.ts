@@ -32,7 +32,7 @@ export const maintenanceRun: RunKind<z.output<typeof maintenanceInput>> = {
   subject: ({ scope }) => scope,
   command: ({ scope }) => ['table', 'maintain', '--scope', scope, '--json'],
   failure: (scope) => `Table maintenance (${scope}) failed`,
-  docs: 'docs/lake.md',
+  docs: 'docs/data/lake.md',
   // No retries: the next scheduled run catches up.
   retry: { retryLimit: 0 },
 };

@@ -1,6 +1,6 @@
 /**
  * `lastro/quorum`: the quorum engine, without I/O. Runs on Node 20 and later. Inputs and outputs are described in
- * `docs/quorum-contract.md`.
+ * `docs/reference/quorum-contract.md`.
  * @module
  */
 export type { PublicJwks } from '../platform/security/signing-keys.ts';

@@ -14,7 +14,7 @@ export const loadRun: RunKind<z.output<typeof loadInput>> = {
   subject: ({ table }) => table,
   command: (input) => ['load', '--json', ...input.arguments],
   failure: (table) => `Load of ${table} failed`,
-  docs: 'docs/load.md',
+  docs: 'docs/data/load.md',
   ordered: true,
 };
 

@@ -13,7 +13,7 @@ export const migrateRun: RunKind<z.output<typeof migrateInput>> = {
   subject: ({ name }) => name,
   command: ({ plan }) => ['migrate', 'run', plan, '--json'],
   failure: (name) => `Migration of ${name} failed`,
-  docs: 'docs/migrate.md',
+  docs: 'docs/data/migrate.md',
 };
 
 export const migrateQueues = [runQueue(migrateRun)];

@@ -16,7 +16,7 @@ import { openModelMetrics } from './monitoring/metrics.ts';
 import { monitorKind, readMonitoringResult } from './monitoring/monitor.ts';
 import { trainKind } from './training/train.ts';
 
-const docs = 'docs/models.md';
+const docs = 'docs/data/models.md';
 const input = z.strictObject({
   model: z.string(),
   asOf: z.string().optional(),

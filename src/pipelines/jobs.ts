@@ -22,7 +22,7 @@ import { watchPipelines } from './monitoring/metrics.ts';
 import { goldKind, pipelineAssist, pipelineKind } from './runs.ts';
 
 const often = { retryLimit: 3, retryDelaySeconds: 30, retryDelayMaxSeconds: 300, expireInSeconds: 600 };
-const docs = 'docs/pipelines.md';
+const docs = 'docs/data/pipelines.md';
 
 /** Runs every minute to queue the pipelines that are due. */
 const dueQueue: Queue<object> = { name: 'pipelines_due', ...often };

@@ -11,7 +11,7 @@ export const pipelineKind = 'pipeline';
 export const goldKind = 'gold';
 
 /** The job in which another worker helps to parse a run's responses. */
-export const pipelineAssist = assistKind(pipelineKind, 'docs/pipelines.md');
+export const pipelineAssist = assistKind(pipelineKind, 'docs/data/pipelines.md');
 
 /** The counts of a run. */
 export type RunReport = {

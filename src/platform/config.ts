@@ -24,7 +24,7 @@ import { secretsTopic } from './settings/secrets.ts';
 import { storageTopic } from './settings/storage.ts';
 import { streamsTopic } from './settings/streams.ts';
 
-/** Settings by topic, in the order of `docs/configuration.md`, which is generated from this list. */
+/** Settings by topic, in the order of `docs/reference/configuration.md`, which is generated from this list. */
 export const topics = [
   processTopic,
   httpTopic,

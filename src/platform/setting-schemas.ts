@@ -4,7 +4,7 @@ import { z } from 'zod';
 /** One environment variable. The value of a `secret` is never printed. */
 export type Setting = { about: string; schema: z.ZodType; secret?: boolean };
 
-/** Related settings: one section of `docs/configuration.md`. */
+/** Related settings: one section of `docs/reference/configuration.md`. */
 export type Topic = { title: string; settings: Record<string, Setting> };
 
 export const port = z.coerce.number().int().min(0).max(65_535);

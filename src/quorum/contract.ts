@@ -3,7 +3,7 @@ import { isDocumentNumber } from './input/document-number.ts';
 import { compareInstants, parseInstant } from './input/instant.ts';
 
 /**
- * The single definition of the quorum contract (`docs/quorum-contract.md`). Its schemas validate inputs
+ * The single definition of the quorum contract (`docs/reference/quorum-contract.md`). Its schemas validate inputs
  * (`input/shape.ts`), describe the API and provide the types. Money is integer cents of BRL. An error message
  * states what was expected; the value found is appended later.
  */

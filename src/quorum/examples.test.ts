@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { decide } from './engine/engine.ts';
 import { parseInput } from './input/parse.ts';
 
-const document = readFileSync(new URL('../../docs/quorum-examples.md', import.meta.url), 'utf8');
+const document = readFileSync(new URL('../../docs/desk/quorum-examples.md', import.meta.url), 'utf8');
 
 /** Title, case and decision of each worked example of the document. */
 const examples = [
@@ -12,7 +12,7 @@ const examples = [
   ),
 ].map(([, title = '', input = '', decision = '']) => ({ title, input, decision }));
 
-describe('the worked examples of docs/quorum-examples.md', () => {
+describe('the worked examples of docs/desk/quorum-examples.md', () => {
   it('finds all ten worked examples', () => {
     expect(examples).toHaveLength(10);
   });

@@ -12,7 +12,7 @@ import {
 const noInput = z.strictObject({});
 type NoInput = z.output<typeof noInput>;
 
-const ofDatabase = { input: noInput, subject: () => 'database', docs: 'docs/recovery.md' };
+const ofDatabase = { input: noInput, subject: () => 'database', docs: 'docs/operations/recovery.md' };
 
 export const backupRun: RunKind<NoInput> = {
   ...ofDatabase,

@@ -17,7 +17,7 @@ export type Meddled = {
   readonly replaced: Set<string>;
   /**
    * Hashes of versions whose delete succeeded but whose response was lost, so their content is unknown
-   * (docs/archive.md).
+   * (docs/desk/archive.md).
    */
   readonly unanswered: Set<string>;
 };

@@ -10,9 +10,9 @@ const read = (path: string): Promise<string> => readFile(new URL(`../../${path}`
 
 type Schema = { anyOf?: { $ref?: string }[]; properties?: Record<string, { enum?: string[] }> };
 
-describe('docs/orders.md', () => {
+describe('docs/desk/orders.md', () => {
   it("the guide's polling loop waits until the order is completed, even if the verdict arrives first", async () => {
-    const lines = (await read('docs/orders.md'))
+    const lines = (await read('docs/desk/orders.md'))
       .split('\n')
       .filter((line) => /^(field\(\)|until) /.test(line));
     const statuses = ['processing', 'completed'];
@@ -33,7 +33,7 @@ describe('docs/orders.md', () => {
       const { properties = {} } = schemas[$ref.split('/').at(-1) ?? ''] ?? {};
       return (properties['type']?.enum ?? []).map((type) => ({ type, hasKey: 'orderKey' in properties }));
     });
-    const [, sentence = ''] = /`metadata`; (.*) do not\./.exec(await read('docs/orders.md')) ?? [];
+    const [, sentence = ''] = /`metadata`; (.*) do not\./.exec(await read('docs/desk/orders.md')) ?? [];
     const named = [...sentence.matchAll(/`([\w.]+)\*?`/g)].map(([, prefix = '']) => prefix);
     expect(types.filter(({ hasKey }) => !hasKey)).not.toEqual([]);
     for (const { type, hasKey } of types)

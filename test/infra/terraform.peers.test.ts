@@ -68,7 +68,7 @@ it.skipIf(!hasCheckov)('checkov reports no unsuppressed finding (needs checkov o
 });
 
 it('the guide stops the services before the apply that restores the database', async () => {
-  const guide = await readFile(join(module, '../../docs/aws.md'), 'utf8');
+  const guide = await readFile(join(module, '../../docs/operations/aws.md'), 'utf8');
   const section = guide.split(/^## /m).find((text) => text.startsWith('Restoring the database')) ?? '';
   const [, stop, restore] = section.split(/^\d\. /m);
   expect(stop).toMatch(/terraform apply -var services_running=false\n\s*aws ecs wait services-stable/);

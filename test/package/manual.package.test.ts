@@ -6,12 +6,13 @@ import { processesNaming } from '../services/lastro-process.ts';
 import { examplesOf, missingLine, runScript } from './examples.ts';
 import { emptyFolder, installed, launcher, start } from './install.ts';
 
-const guides =
-  `archive connections consolidate consorcio data desk-api erasure features identity lake ledger library load mandates migrate
-  models monitoring orders pipelines pipelines-http quarantine quorum quorum-certificate recipes recovery reports sandbox
-  schedules sql upgrading`
-    .split(/\s+/)
-    .map((name) => `docs/${name}.md`);
+const guides = Object.entries({
+  start: 'sandbox',
+  desk: 'archive consorcio desk-api erasure mandates orders quorum quorum-certificate reports',
+  data: 'access consolidate features lake ledger load migrate models pipelines pipelines-http quarantine recipes sql',
+  operations: 'connections identity monitoring recovery schedules upgrading',
+  reference: 'library',
+}).flatMap(([folder, names]) => names.split(' ').map((name) => `docs/${folder}/${name}.md`));
 
 /** A new project folder that shares the installation. */
 const project = async (name) => {
@@ -38,7 +39,7 @@ const expectToRun = async ({ folder, ports }, examples) => {
 
 it('the tutorial runs as typed', async () => {
   const tutorial = await project('tutorial');
-  await expectToRun(tutorial, await examplesOf('docs/tutorial.md'));
+  await expectToRun(tutorial, await examplesOf('docs/start/tutorial.md'));
   await expect.poll(() => processesNaming(tutorial.folder), { timeout: 60_000 }).toEqual([]);
 });
 

@@ -124,7 +124,7 @@ const ressalva = (one: Reservation) => {
     : { tipo: 'suspensao' };
 };
 
-/** The case as a response of the powers service, in the format of docs/partners.md. */
+/** The case as a response of the powers service, in the format of docs/desk/partners.md. */
 export const asPowersResponse = (input: QuorumInput, cnpj: string) => {
   const documentOf = documentsOf(input);
   const named = (id: string) => ({ [documentOf(id).length === 14 ? 'cnpj' : 'cpf']: documentOf(id) });

@@ -28,7 +28,7 @@ import {
 } from './brute-force.ts';
 
 /**
- * A brute-force reference implementation of `docs/quorum-contract.md`, version 2. It tries all subsets of the
+ * A brute-force reference implementation of `docs/reference/quorum-contract.md`, version 2. It tries all subsets of the
  * people and every way to fill the requirements, and shares only the contract's types with the engine.
  * Suitable for up to about six people, and for instants in whole milliseconds.
  */

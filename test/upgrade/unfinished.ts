@@ -109,7 +109,7 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work): Promise<vo
     await check(`the ${name} order is decided`, async () =>
       assert.equal((await lastro.decided(work[name])).status, 'completed'),
     );
-  // An unknown spouse needs a `relative` settlement since 0.3.0; see docs/upgrading.md.
+  // An unknown spouse needs a `relative` settlement since 0.3.0; see docs/operations/upgrading.md.
   const reviews = work.reviews.filter(
     ({ doubts }) => doubts.length > 0 && !doubts.some(({ text }) => /cônjuge/i.test(text ?? '')),
   );
@@ -133,7 +133,7 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work): Promise<vo
     const keys = [];
     for (const { request } of cases) keys.push(await place(lastro, request));
     for (const [index, { name, expect, request }] of cases.entries()) {
-      // Since 0.4.0 a guarantor company needs `sign_guarantee`, which those partners give to nobody; see docs/upgrading.md.
+      // Since 0.4.0 a guarantor company needs `sign_guarantee`, which those partners give to nobody; see docs/operations/upgrading.md.
       const lacksPower = request.guarantors?.some(({ type }) => type === 'company');
       const expected = lacksPower ? 'no_rule' : (expect.failureReason ?? null);
       assert.equal((await lastro.decided(keys[index])).failureReason, expected, name);

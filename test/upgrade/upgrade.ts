@@ -57,7 +57,7 @@ const upgradeHome = async (version: Version, folder: string): Promise<void> => {
   compare(`upgrade from ${version}${kills}`, expected, await readWith(checkout, site, filled, expected));
   if (options.short) return;
 
-  // Test the rollback procedure in docs/upgrading.md.
+  // Test the rollback procedure in docs/operations/upgrading.md.
   resetHome(site);
   await current.text('schema', 'upgrade');
   const copy = join(home, `before-upgrade/postgres-${version}`);

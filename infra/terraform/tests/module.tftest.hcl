@@ -371,7 +371,7 @@ run "stopped_without_autoscaling" {
   }
 }
 
-# The steps of "Restoring the database" in docs/aws.md, each on the state of the one before.
+# The steps of "Restoring the database" in docs/operations/aws.md, each on the state of the one before.
 run "running_before_restore" {
   assert {
     condition     = alltrue([for name in ["api", "worker"] : aws_appautoscaling_target.this[name].min_capacity > 0])

@@ -22,7 +22,7 @@ export const servicenow: Channel = {
   send: async ({ serviceNow }, _, { begun, ended, link }) => {
     if (!serviceNow) throw new Error('cannot open an incident: SERVICENOW_URL is not set');
     for (const alert of begun) {
-      const { description = '', runbook = 'docs/monitoring.md' } = alert.annotations;
+      const { description = '', runbook = 'docs/operations/monitoring.md' } = alert.annotations;
       await openIncident(serviceNow, subjectOf(alert), {
         severity: alert.severity,
         again: 'Ninguém assumiu ainda.',

@@ -39,7 +39,7 @@ const leftText = ({ unknown, unfit, unindexed }: Counts): string[] => {
     ...(unfit > 0 ? [`${unfit} invalid (unfit)`] : []),
     ...(unindexed > 0 ? [`about ${unindexed} not in the index`] : []),
   ];
-  return left.length > 0 ? [`skipped    ${left.join(', ')}: see docs/archive.md`] : [];
+  return left.length > 0 ? [`skipped    ${left.join(', ')}: see docs/desk/archive.md`] : [];
 };
 
 /** Implements `lastro archive status`. */

@@ -112,7 +112,7 @@ const erasedText = (result: Erased): string => {
   if (refs.length > 0)
     lines.push(`branches or tags keep older snapshots; drop them and erase again: ${refs.join(', ')}`);
   lines.push(`issued reports that may contain them: ${reports.join(', ') || 'none'}`);
-  lines.push('database backups keep their data until they expire; see docs/erasure.md');
+  lines.push('database backups keep their data until they expire; see docs/desk/erasure.md');
   return lines.join('\n');
 };
 

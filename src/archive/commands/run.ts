@@ -101,7 +101,7 @@ const requireNoHoles = async ({ pool, lake, request: { table } }: OpenedArchive)
   if (holes.length === 0) return;
   const windows = holes.map(({ source, from, error }) => `${source} ${from.slice(0, 7)} (${error})`);
   throw new ExpectedError(
-    `the run succeeded, but the ledger still has ${holes.length} holes: ${windows.join('; ')}; see docs/archive.md`,
+    `the run succeeded, but the ledger still has ${holes.length} holes: ${windows.join('; ')}; see docs/desk/archive.md`,
     1,
   );
 };

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../platform/config.ts';
 import { configurationDocs, effectiveSettings } from './config-docs.ts';
 
-describe('docs/configuration.md', () => {
-  it('matches the settings definitions (regenerate with npx lastro config docs > docs/configuration.md)', async () => {
-    const written = await readFile(new URL('../../../docs/configuration.md', import.meta.url), 'utf8');
+describe('docs/reference/configuration.md', () => {
+  it('matches the settings definitions (regenerate with npx lastro config docs > docs/reference/configuration.md)', async () => {
+    const written = await readFile(new URL('../../../docs/reference/configuration.md', import.meta.url), 'utf8');
     expect(written).toBe(configurationDocs());
   });
 

@@ -34,7 +34,7 @@ const section = (topic: Topic): string => {
   return `## ${topic.title}\n\n| Variable | Description | Values | Default |\n|---|---|---|---|\n${rows.join('')}`;
 };
 
-/** The text of `docs/configuration.md`, generated from the settings. */
+/** The text of `docs/reference/configuration.md`, generated from the settings. */
 export const configurationDocs = (): string => `# Settings
 
 Lastro is configured with environment variables. A process reads them once at start, and exits with a message that
@@ -43,7 +43,7 @@ secrets hidden, and \`npx lastro doctor\` tests them.
 
 \`HTTPS_PROXY\`, \`HTTP_PROXY\` and \`NO_PROXY\` select an outbound proxy, as in other programs.
 
-This page is generated: \`npx lastro config docs > docs/configuration.md\`.
+This page is generated: \`npx lastro config docs > docs/reference/configuration.md\`.
 
 ${topics.map(section).join('\n')}`;
 

@@ -14,7 +14,7 @@ export const register: RegisterCommands = (program, context) => {
 Examples:
   lastro config                                 list each setting with its value and source
   lastro config --json | jq '.[] | select(.source == "environment")'
-  lastro config docs > docs/configuration.md    regenerate the settings reference`,
+  lastro config docs > docs/reference/configuration.md    regenerate the settings reference`,
     )
     .action(async ({ json }: { json?: boolean }) => {
       const rows = effectiveSettings(context.config(), context.env);

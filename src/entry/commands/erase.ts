@@ -186,5 +186,5 @@ const textOf = ({
     `lake: ${dryRun ? 'would be ' : ''}erased from ${lake.erased.length} tables`,
     ...lake.erased.map(({ table, rows, files }) => `  ${table}: ${rows} rows in ${files} files`),
     ...leftoversText(leftovers),
-    'database backups and older snapshots of the lake keep the person until they expire; see docs/erasure.md',
+    'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
   ].join('\n');

@@ -78,7 +78,7 @@ it('grants rights on tables in a schema other than public, where epochs and the 
     Object.assign(new URL(adminUrl), { username, password: 'segredo' }).href;
   const admin = openPool({ url: adminUrl });
   opened.defer(() => admin.end());
-  // The setup of docs/connections.md.
+  // The setup of docs/operations/connections.md.
   await admin.query(`CREATE SCHEMA ${owner} AUTHORIZATION ${owner};
     CREATE SCHEMA pgboss AUTHORIZATION ${owner};
     CREATE EXTENSION btree_gist;

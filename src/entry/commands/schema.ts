@@ -23,7 +23,7 @@ export const register: RegisterCommands = (program, context) => {
       'after',
       `
 Every process upgrades the schema when it starts, unless MIGRATE_AT_START is false or DATABASE_URL names a database
-of release 0.1.0. In those cases, run the upgrade first, with a role that owns the tables. See docs/upgrading.md.
+of release 0.1.0. In those cases, run the upgrade first, with a role that owns the tables. See docs/operations/upgrading.md.
 
 Examples:
   lastro schema status
@@ -73,7 +73,7 @@ const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOpti
       await grant(postgres.pool, schema, grantTo);
       if (schema !== 'public')
         context.stderr.write(
-          `lastro: the tables are in the schema ${schema}, which must be first in the search_path of ${grantTo}; see docs/connections.md#postgresql\n`,
+          `lastro: the tables are in the schema ${schema}, which must be first in the search_path of ${grantTo}; see docs/operations/connections.md#postgresql\n`,
         );
     }
   } finally {

@@ -32,7 +32,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
-const docs = 'See docs/connections.md.';
+const docs = 'See docs/operations/connections.md.';
 const timeoutMs = 10_000;
 const dayMs = 86_400_000;
 

@@ -67,6 +67,6 @@ export const checkCredentials = (connections: Connections): Finding => {
     ? ok('valid')
     : fail(
         problems.join('; '),
-        "Run the check with the deployment's variables and files. See docs/connections.md.",
+        "Run the check with the deployment's variables and files. See docs/operations/connections.md.",
       );
 };

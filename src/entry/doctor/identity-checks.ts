@@ -8,7 +8,7 @@ import { publicUrl } from '../../platform/public-url.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
-const docs = 'See docs/identity.md.';
+const docs = 'See docs/operations/identity.md.';
 const timeoutMs = 5_000;
 
 /** Issuers whose tokens get no rights without their preset. */

@@ -42,7 +42,7 @@ export const checkMandates = async (config: Config): Promise<Finding> => {
     });
     return warn(
       lines.join('; '),
-      'For details, run `lastro mandates export | lastro mandates apply - --dry-run`; see "Warnings" in docs/mandates.md.',
+      'For details, run `lastro mandates export | lastro mandates apply - --dry-run`; see "Warnings" in docs/desk/mandates.md.',
     );
   } finally {
     await pool.end();

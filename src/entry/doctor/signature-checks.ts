@@ -3,7 +3,7 @@ import { connectionsOf } from '../../platform/connections/connections.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
-const docs = 'See docs/signatures.md.';
+const docs = 'See docs/desk/signatures.md.';
 
 /**
  * Returns the signature connections, or none if the connections file is invalid. A separate check reports
@@ -70,7 +70,7 @@ const checkTimestamps = async (config: Config): Promise<Finding> => {
       missing.length === 0
         ? ok(found)
         : warn(`${found}, but PDFs lack ${missing.join(' and ')}`, `Add that to SIGNATURE_TRUST. ${docs}`),
-    (error: unknown) => fail(messageOf(error), 'See docs/quorum-certificate.md#timestamps.'),
+    (error: unknown) => fail(messageOf(error), 'See docs/desk/quorum-certificate.md#timestamps.'),
   );
 };
 

@@ -68,7 +68,7 @@ export const readPolicies = async (file: string = ownFile): Promise<Policies> =>
     };
   } catch (error) {
     const words = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
-    throw new ExpectedError(`LAKE_POLICIES: invalid policies in ${file} (see docs/data.md): ${words}`);
+    throw new ExpectedError(`LAKE_POLICIES: invalid policies in ${file} (see docs/data/access.md): ${words}`);
   }
 };
 

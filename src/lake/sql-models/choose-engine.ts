@@ -42,7 +42,7 @@ export const runModel = async (
     dialect === undefined && columns ? await obstacleOf(deps, await engine(), model, columns) : undefined;
   if (obstacle !== undefined) {
     deps.notice?.(
-      `${model.label} runs on DuckDB: ${obstacle}. Compare the engines with \`lastro pipeline plan\`, then declare its dialect; see docs/pipelines.md`,
+      `${model.label} runs on DuckDB: ${obstacle}. Compare the engines with \`lastro pipeline plan\`, then declare its dialect; see docs/data/pipelines.md`,
     );
     return runOnDuckDb(deps, model, part);
   }

@@ -80,7 +80,7 @@ export const columnIn = ({ columns }: Recipe, name: string): RecipeColumn | unde
 
 /** Reads the YAML or JSON file that `--recipe` names. @throws ExpectedError */
 export const readRecipe = (path: string): Recipe =>
-  readYamlSetting({ setting: '--recipe', value: path, docs: 'docs/load.md' }, recipeSchema);
+  readYamlSetting({ setting: '--recipe', value: path, docs: 'docs/data/load.md' }, recipeSchema);
 
 /** The recipe with its keys in their usual order. */
 export const orderedRecipe = (recipe: Recipe): Recipe => recipeSchema.parse(recipe);

@@ -83,7 +83,7 @@ export const monitorCommand = async (
         notice: (message) => void context.stderr.write(`${message}\n`),
       },
       { id: `lastro:model:${name}`, part: 'Lastro models', title: `Credit model ${name} needs attention` },
-      { error: critical.length > 0 ? critical.join('; ') : undefined, docs: 'docs/models.md' },
+      { error: critical.length > 0 ? critical.join('; ') : undefined, docs: 'docs/data/models.md' },
     );
     const lines = [
       `${name}, version ${watch.number}, as of ${watch.report.asOf}: ${summary}`,

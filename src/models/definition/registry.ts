@@ -21,7 +21,7 @@ export const loadModels = async (folder: string | undefined): Promise<Catalogue>
     kit: modelKit,
     isDeclared: (value): value is Model | Features | Features[] => isModel(value) || isFeatures(value),
     expected: 'the result of defineModel() or defineFeatures()',
-    docs: 'docs/models.md',
+    docs: 'docs/data/models.md',
     fresh: true,
   });
   for (const each of found) {

@@ -23,7 +23,7 @@ const value = z.strictObject({
   maxAgeDays: days.optional(),
 });
 
-/** Features of one lake table; see `docs/features.md`. */
+/** Features of one lake table; see `docs/data/features.md`. */
 export const featuresSchema = z.strictObject({
   table: z.string().regex(/^\w+\.\w+$/, 'expected a table such as silver.bureau'),
   /** The column with the customer's key. */

@@ -33,7 +33,7 @@ export type ScoredPeople = {
 
 /**
  * The conventional PSI from which drift deserves attention; `psiActionThreshold` marks a real shift. Neither follows
- * from theory (docs/models.md).
+ * from theory (docs/data/models.md).
  */
 export const psiWarningThreshold = 0.1;
 export const psiActionThreshold = 0.25;

@@ -26,7 +26,7 @@ export const requireColumns = (part: string, columns: Columns, needed: readonly 
   const missing = needed.filter((name) => !columns.has(name));
   if (missing.length === 0) return;
   throw new ExpectedError(
-    `${part}: expected the columns ${missing.join(', ')}, found ${[...columns.keys()].join(', ')}; see docs/models.md`,
+    `${part}: expected the columns ${missing.join(', ')}, found ${[...columns.keys()].join(', ')}; see docs/data/models.md`,
   );
 };
 

@@ -19,7 +19,7 @@ export const loadAdapters = async (folder: string | undefined): Promise<Adapters
     kit: undefined,
     isDeclared: (value): value is PartnerAdapter | PartnerAdapter[] => [value].flat().every(isAdapter),
     expected: 'the result of definePartnerAdapter, or a list of them',
-    docs: 'docs/partners.md',
+    docs: 'docs/desk/partners.md',
     fresh: true,
   });
   const found = new Map<Operation, { adapter: PartnerAdapter; file: string }>();

@@ -137,7 +137,7 @@ export const adapterTemplate = (operation: Operation): string => {
   const { input, request, schema, result, example } = templates[operation];
   return `import { definePartnerAdapter, z } from 'lastro/partners';
 
-// Change the request, this schema and the conversion to match your service. See docs/partners.md.
+// Change the request, this schema and the conversion to match your service. See docs/desk/partners.md.
 const schema = z.object(${schema});
 
 export default definePartnerAdapter(

@@ -10,7 +10,7 @@ import { definitionFor, readSample } from '../sample/propose.ts';
  */
 const example = (name: string, sandboxPort: number): string => `import { definePipeline } from 'lastro';
 
-// A pipeline is one file. LASTRO_PIPELINES names its folder; docs/pipelines.md explains every field.
+// A pipeline is one file. LASTRO_PIPELINES names its folder; docs/data/pipelines.md explains every field.
 export default definePipeline({
   // Tables: bronze.${name} (raw responses), silver.${name} (typed rows, the latest per key).
   name: '${name}',

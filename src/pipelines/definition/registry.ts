@@ -40,7 +40,7 @@ const load = (folder: string, own: boolean): Promise<(Listed | BrokenFile)[]> =>
     kit: pipelineKit,
     isDeclared: isPipeline,
     expected: 'the result of definePipeline()',
-    docs: 'docs/pipelines.md',
+    docs: 'docs/data/pipelines.md',
     fresh: own,
   }).then((found) =>
     found.map((each) => ('error' in each ? each : { pipeline: each.declared, file: each.file, own })),

@@ -32,7 +32,7 @@ const reportState = async (
   const notice = (message: string): void => deps.log.warn({ subject: id }, message);
   if (trouble !== undefined) notice(`${title}: ${trouble}`);
   const subject = { id, title, part: 'Lastro pipelines' };
-  await reportOutcome({ ...deps, notice }, subject, { error: trouble, docs: 'docs/pipelines.md' });
+  await reportOutcome({ ...deps, notice }, subject, { error: trouble, docs: 'docs/data/pipelines.md' });
 };
 
 const maxShown = 20;

@@ -131,7 +131,7 @@ export const definitionFor = (name: string, { records, count, columns, key, pagi
   return `${[
     "import { definePipeline } from 'lastro';",
     '',
-    `// Proposed from a sample of ${count} records. docs/pipelines.md explains every field.`,
+    `// Proposed from a sample of ${count} records. docs/data/pipelines.md explains every field.`,
     'export default definePipeline({',
     `  name: '${name}',`,
     "  about: 'one-line description of the source',",

@@ -44,7 +44,7 @@ export const connectionsOf = (config: Partial<Pick<Config, 'LASTRO_CONNECTIONS'>
   const connections =
     loaded.get(config) ??
     readYamlSetting(
-      { setting: 'LASTRO_CONNECTIONS', value, docs: 'docs/connections.md' },
+      { setting: 'LASTRO_CONNECTIONS', value, docs: 'docs/operations/connections.md' },
       fileSchema(isInline(value) ? '.' : dirname(value)),
     );
   loaded.set(config, connections);

@@ -7,7 +7,7 @@ export const connectionsTopic = {
   settings: {
     LASTRO_CONNECTIONS: {
       about:
-        'Path or text of a YAML file with the addresses, credentials and certificates of partners, pipeline sources, webhook receivers, alert channels, ServiceNow, SMTP and Kafka. See `docs/connections.md`.',
+        'Path or text of a YAML file with the addresses, credentials and certificates of partners, pipeline sources, webhook receivers, alert channels, ServiceNow, SMTP and Kafka. See `docs/operations/connections.md`.',
       schema: z.string().optional(),
       secret: true,
     },
@@ -21,7 +21,7 @@ export const connectionsTopic = {
         .optional(),
     },
     LASTRO_PARTNERS: {
-      about: 'Folder with partner adapters. See `docs/partners.md`.',
+      about: 'Folder with partner adapters. See `docs/desk/partners.md`.',
       schema: z.string().optional(),
     },
   },

@@ -238,7 +238,7 @@ export const openAuthentication = (...issuers: readonly TrustedIssuer[]): Authen
 
 /**
  * Guards a step that only a person may take: the second pair of eyes, or the human review of an automated decision.
- * It needs positive evidence, a portal session or a sign-in claim in the token (docs/identity.md).
+ * It needs positive evidence, a portal session or a sign-in claim in the token (docs/operations/identity.md).
  * @param action completes "Only a person can …"
  * @throws Problem `forbidden`
  */

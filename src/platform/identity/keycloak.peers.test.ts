@@ -14,10 +14,10 @@ const portal = `http://127.0.0.1:${port}`;
 let keycloak: Awaited<ReturnType<typeof startKeycloak>>;
 let env: Record<string, string>;
 
-// The realm, the identity file and the settings are those of docs/identity.md, with this test's addresses.
+// The realm, the identity file and the settings are those of docs/operations/identity.md, with this test's addresses.
 beforeAll(async () => {
   keycloak = await startKeycloak();
-  const page = (await readFile(new URL('../../../docs/identity.md', import.meta.url), 'utf8'))
+  const page = (await readFile(new URL('../../../docs/operations/identity.md', import.meta.url), 'utf8'))
     .replaceAll('https://desk.bank.example', portal)
     .replaceAll('https://login.bank.example', keycloak.url);
   const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1].split('```')[0];

@@ -29,7 +29,7 @@ export type RunKind<Input extends object> = {
    * Returns the title of the incident for a failed run, such as `Consolidation of kconnect.events failed`.
    */
   readonly failure: (subject: string) => string;
-  /** The documentation page that messages refer to, such as `docs/consolidate.md`. */
+  /** The documentation page that messages refer to, such as `docs/data/consolidate.md`. */
   readonly docs: string;
   /** Overrides of `defaultRetry`. */
   readonly retry?: Partial<typeof defaultRetry>;

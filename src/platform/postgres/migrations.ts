@@ -152,7 +152,7 @@ const missing = (wanted: Migration[], applied: AppliedMigration[]): Migration[] 
   if (isFirstRelease(applied))
     throw new ExpectedError(
       'the database was created by lastro 0.1.0 and needs an upgrade. Stop all 0.1.0 processes, back up the ' +
-        'database and run `lastro schema upgrade`; see docs/upgrading.md. Nothing was changed.',
+        'database and run `lastro schema upgrade`; see docs/operations/upgrading.md. Nothing was changed.',
       1,
     );
   for (const { number, name, checksum, compatible } of applied) {
@@ -162,7 +162,7 @@ const missing = (wanted: Migration[], applied: AppliedMigration[]): Migration[] 
       throw new ExpectedError(
         `the database was upgraded by a newer lastro: it has the migration ${name}, which is incompatible with ` +
           `older versions; this version's last migration is ${wanted.at(-1)?.name ?? 'none'}. Use the newer ` +
-          'version, or roll back as described in docs/upgrading.md. Nothing was changed.',
+          'version, or roll back as described in docs/operations/upgrading.md. Nothing was changed.',
         1,
       );
     }

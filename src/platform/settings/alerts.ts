@@ -11,7 +11,7 @@ export const alertsTopic = {
     },
     ALERT_ROUTES: {
       about:
-        'File that routes alerts to receivers; see `docs/monitoring.md`. Default: the built-in `monitoring/routes.yml` if the sandbox receives all mail; otherwise alerts appear only in the log and in `lastro alerts`.',
+        'File that routes alerts to receivers; see `docs/operations/monitoring.md`. Default: the built-in `monitoring/routes.yml` if the sandbox receives all mail; otherwise alerts appear only in the log and in `lastro alerts`.',
       schema: z.string().optional(),
     },
     ALERT_ACTIONS: {

@@ -15,7 +15,7 @@ export const identityTopic = {
     },
     OIDC_IDENTITY_FILE: {
       about:
-        'Path or text of a YAML file that maps roles and groups to scopes and areas, and lists further issuers. See `docs/identity.md`.',
+        'Path or text of a YAML file that maps roles and groups to scopes and areas, and lists further issuers. See `docs/operations/identity.md`.',
       schema: z.string().optional(),
     },
     OIDC_FILTERS_SCOPES: {

@@ -11,7 +11,7 @@ export const lakeTopic = {
     },
     LAKE_POLICIES: {
       about:
-        'Policy file that controls access to tables, rows and columns; see `docs/data.md`. Default: the built-in policies.',
+        'Policy file that controls access to tables, rows and columns; see `docs/data/access.md`. Default: the built-in policies.',
       schema: z.string().optional(),
     },
     LAKE_DEFAULT_READERS: {
@@ -54,7 +54,7 @@ export const lakeTopic = {
     },
     TRANSFORM_ENGINE: {
       about:
-        'Engine that runs SQL models, silver merges and compaction, and writes their files; Lastro commits them. `athena` requires LAKE_CATALOG=jdbc+glue. See `docs/lake.md`.',
+        'Engine that runs SQL models, silver merges and compaction, and writes their files; Lastro commits them. `athena` requires LAKE_CATALOG=jdbc+glue. See `docs/data/lake.md`.',
       schema: z.enum(['duckdb', 'trino', 'athena']).default('duckdb'),
     },
     TRINO_URL: {

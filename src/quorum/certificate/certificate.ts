@@ -15,7 +15,7 @@ export const certificateType = 'vnd.lastro.quorum-certificate+jws';
 /** The hash of a partner's response, as it was stored before it was used. */
 export type EvidenceHash = { source: string; hash: string };
 
-/** What a certificate states. `docs/quorum-certificate.md` explains each member. */
+/** What a certificate states. `docs/desk/quorum-certificate.md` explains each member. */
 export type Certificate = {
   certificateVersion: 1;
   orderKey: string;

@@ -58,7 +58,7 @@ export const announceLosses = async (
       part: 'Lastro quorum',
       title: `Companies in ${areaId} are about to lose quorum`,
     },
-    { error: losses.length > 0 ? `${shown.join(', ')}${more}` : undefined, docs: 'docs/quorum.md' },
+    { error: losses.length > 0 ? `${shown.join(', ')}${more}` : undefined, docs: 'docs/desk/quorum.md' },
   );
   return posted;
 };

@@ -108,7 +108,7 @@ export const superviseWal = (deps: SuperviseWal): { readonly close: () => Promis
       if (codeOf(error) !== '42501') return;
       clearInterval(timer);
       notice(
-        'orders do not wait for WAL replication, because the database role may not enable it; see docs/recovery.md',
+        'orders do not wait for WAL replication, because the database role may not enable it; see docs/operations/recovery.md',
       );
     });
   }, pollIntervalMs);

@@ -1,4 +1,4 @@
-# Maps the issuer's roles and clients to scopes and areas. See docs/identity.md.
+# Maps the issuer's roles and clients to scopes and areas. See docs/operations/identity.md.
 issuers:
   - preset: keycloak
     roles:

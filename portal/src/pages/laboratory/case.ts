@@ -17,7 +17,7 @@ export type LabCompany = {
   readonly platform: string;
 };
 
-/** A laboratory case: the quorum engine's input (`docs/quorum-contract.md`) plus the user's overrides. */
+/** A laboratory case: the quorum engine's input (`docs/reference/quorum-contract.md`) plus the user's overrides. */
 export type LabCase = {
   readonly amountCents: number;
   /** The engine's input. It identifies people by id only. */

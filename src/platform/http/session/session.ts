@@ -303,7 +303,7 @@ export const sessionRoutes =
         if (!scopes.some((scope) => principal.scopes.has(scope)))
           request.log.warn(
             { subject },
-            'user signed in without any permissions; see docs/identity.md to map roles',
+            'user signed in without any permissions; see docs/operations/identity.md to map roles',
           );
         const longest = now.getTime() + hours * 3_600_000;
         const expiresAt = new Date(tokens.refresh ? longest : Math.min(longest, tokens.expiresAt));

@@ -28,7 +28,7 @@ const ENGINE_VERSION = '2';
 const STRICT: Reading = { people: false, facts: false, repaired: NOTHING_REPAIRED };
 
 /**
- * Decides a version 2 case, as specified in `docs/quorum-contract.md`. Its constructs are reduced to slots
+ * Decides a version 2 case, as specified in `docs/reference/quorum-contract.md`. Its constructs are reduced to slots
  * filled by natural persons, which the version 1 search then solves.
  */
 export const decideVersion2 = (input: QuorumInput): Omit<QuorumOutput, 'inputHash'> => {
