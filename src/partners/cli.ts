@@ -59,7 +59,9 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
   for (const adapter of adapters as PartnerAdapter[]) {
     const { operation, examples } = adapter;
     if (examples.length === 0)
-      throw new ExpectedError(`the adapter for ${operation} has no examples to check; see docs/desk/partners.md`);
+      throw new ExpectedError(
+        `the adapter for ${operation} has no examples to check; see docs/desk/partners.md`,
+      );
     for (const [index, example] of examples.entries()) {
       const found = await checkExample(config, adapter, example);
       results.push({

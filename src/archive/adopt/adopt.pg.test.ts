@@ -125,7 +125,9 @@ it('proposes a mapping for a table with another schema, archives with it, and re
     open: 1,
     unknown: 1,
   });
-  expect(await lastro(['status'], env)).toContain('skipped    1 in an unknown status: see docs/desk/archive.md');
+  expect(await lastro(['status'], env)).toContain(
+    'skipped    1 in an unknown status: see docs/desk/archive.md',
+  );
   const rest = ['CLIENT#4711 CLIENT#4711', 'ORDER#1 SIGNER#12', 'ORDER#10 METADATA', 'ORDER#9 METADATA'];
   expect(await keysThere()).toEqual(rest);
 

@@ -5,7 +5,10 @@ import { configurationDocs, effectiveSettings } from './config-docs.ts';
 
 describe('docs/reference/configuration.md', () => {
   it('matches the settings definitions (regenerate with npx lastro config docs > docs/reference/configuration.md)', async () => {
-    const written = await readFile(new URL('../../../docs/reference/configuration.md', import.meta.url), 'utf8');
+    const written = await readFile(
+      new URL('../../../docs/reference/configuration.md', import.meta.url),
+      'utf8',
+    );
     expect(written).toBe(configurationDocs());
   });
 

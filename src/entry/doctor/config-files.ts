@@ -74,7 +74,10 @@ const checkRoutes: FileCheck = async (_, config, env) => {
   const problems = addressProblems(await configuredRoutes(config, env), env, webhookPolicy(config));
   return problems.length === 0
     ? ok('valid')
-    : fail(problems.join('; '), 'Correct the variable. For a private webhook, see docs/operations/connections.md.');
+    : fail(
+        problems.join('; '),
+        'Correct the variable. For a private webhook, see docs/operations/connections.md.',
+      );
 };
 
 const fileChecks: Record<FolderSetting, FileCheck> = {

@@ -72,8 +72,10 @@ export const readIdentity = (config: Config, main: string): Identity => {
   const entries =
     value === undefined
       ? []
-      : readYamlSetting({ setting: 'OIDC_IDENTITY_FILE', value, docs: 'docs/operations/identity.md' }, fileSchema(main))
-          .issuers;
+      : readYamlSetting(
+          { setting: 'OIDC_IDENTITY_FILE', value, docs: 'docs/operations/identity.md' },
+          fileSchema(main),
+        ).issuers;
   const own = entries.find(({ issuer = main }) => issuer === main);
   const first: TrustedIssuer = {
     ...own,
