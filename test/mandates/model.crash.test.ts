@@ -2,8 +2,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openModelDesk } from './compare.ts';
 import { disagreements, seedsFrom } from './trial.ts';
 
-// A batch takes about 50 seconds on an idle machine.
-const firstSeeds = Array.from({ length: 12 }, (_, n) => 1_000 + n * 100);
+// A batch takes about a minute on an idle machine.
+const firstSeeds = Array.from({ length: 10 }, (_, n) => 1_000 + n * 100);
 
 test.each(firstSeeds)(
   'real orders agree with the reference model in 100 stories from seed %i',

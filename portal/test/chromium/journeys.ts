@@ -65,7 +65,7 @@ export const outageTests = (): void => {
     await page.clock.pauseAt(Date.now() + 60_000);
     const { id } = powersFail();
     const waiting = await Promise.all(
-      ['alone', 'joint', 'half'].map(async (key) => {
+      ['alone', 'valid_mandate', 'half'].map(async (key) => {
         const { orderKey } = await desk.place(orderOf(key));
         return desk.until(orderKey, isWaiting);
       }),
