@@ -102,6 +102,7 @@ const addOversightCommands: RegisterCommands = (mandates, context) => {
     .requiredOption('--out <file>', 'a .pdf or .xlsx file')
     .option('--at <day>', 'as of the end of this day, such as 2026-03-31 (default: now)')
     .addOption(readingOption('known'))
+    .option(...jsonOption)
     .action(async (cnpj, options) =>
       (await import('./statement/command.ts')).statementCommand(context, cnpj, options),
     );

@@ -1,4 +1,4 @@
-import { type CliContext, withOpened, write } from '../../platform/cli/context.ts';
+import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import type { Config } from '../../platform/config.ts';
@@ -28,7 +28,7 @@ const openSigner = (config: Config): Promise<DocumentSigner> => {
 export const statementCommand = async (
   context: CliContext,
   given: string,
-  { at, reading, out }: { at?: string; reading: Reading; out: string },
+  { at, reading, out, json }: { at?: string; reading: Reading; out: string; json?: boolean },
 ): Promise<void> => {
   const asked = {
     cnpj: parseOption('<cnpj>', cnpj, given),
@@ -51,5 +51,5 @@ export const statementCommand = async (
     },
   );
   await writeOutputFile(out, file);
-  await write(context.stdout, `Wrote ${out}\n`);
+  await writeOutput(context, json, { file: out, bytes: file.length }, `Wrote ${out}`);
 };

@@ -211,7 +211,8 @@ describe('a statement of powers', () => {
 
   it('the statement command writes a PDF, or a workbook whose cells are text', async () => {
     const path = join(desk.home, 'poderes.xlsx');
-    await desk.mandates(['statement', cnpj, '--at', past, '--out', path]);
+    const { stdout } = await desk.mandates(['statement', cnpj, '--at', past, '--out', path, '--json']);
+    expect(JSON.parse(stdout)).toEqual({ file: path, bytes: (await readFile(path)).length });
     expect(await verify(await readFile(path))).toMatch(/^VERIFIED/);
     await desk.mandates(['statement', cnpj, '--out', join(desk.home, 'poderes.pdf')]);
     expect(await verify(await readFile(join(desk.home, 'poderes.pdf')))).toMatch(/^VERIFIED/);
