@@ -1,4 +1,4 @@
-/** The reference model of orders over time, written from docs/desk/orders.md. Time is the id of a step, all on one day. */
+/** The reference model of orders over time, written from docs/desk/orders.md and signing-rules.md. Time is the id of a step, all on one day. */
 
 import { type Version, worldAt } from './model-history.ts';
 import {

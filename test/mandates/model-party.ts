@@ -1,5 +1,5 @@
 /**
- * The reference model of one party's decision, written from docs/desk/mandates.md and docs/reference/quorum-contract.md. It tries
+ * The reference model of one party's decision, written from docs/desk/decision-rules.md and docs/reference/quorum-contract.md. It tries
  * every assignment of people to seats.
  */
 import {
@@ -296,7 +296,7 @@ const waysOf = ({ scope, status, options, isUnread }: Reading): Way[] => {
 
 /**
  * Returns the people who have the power to sign, by condition 1 of "When a signature counts" in
- * docs/desk/orders.md.
+ * docs/desk/signing-rules.md.
  */
 const empoweredBy = ({ scope, status, options }: Reading): string[] =>
   (status === blocked ? [] : options).flatMap((option) =>

@@ -1,4 +1,4 @@
-/** The reference model of rules, templates, facts and restrictions, written from docs/desk/mandates.md. */
+/** The reference model of rules, templates, facts and restrictions, written from docs/desk/decision-rules.md. */
 import type { Alternative, Company, Count, Grant, Rule, Scoped } from './story.ts';
 
 export type Act = {
@@ -190,7 +190,7 @@ const canPair = ([first, ...rest]: Seat[], seats: Seat[]): boolean =>
 
 /**
  * Returns the facts required for the whole act, because another rule would otherwise admit the same signers
- * without them (restriction 2 in docs/desk/mandates.md).
+ * without them (restriction 2 in docs/desk/decision-rules.md).
  */
 export const bindingFacts = (options: Option[], roster: Roster): string[] =>
   options.flatMap((option) =>

@@ -36,7 +36,7 @@ const undatedPart = (first: Company, day: string, assumesAll: boolean): Company 
 };
 
 /**
- * A company's terms at an instant, as known today ("Look back and export" in `docs/desk/mandates.md`). Unlike `readRecord`,
+ * A company's terms at an instant, as known today ("Past days" in `docs/desk/statements.md`). Unlike `readRecord`,
  * it also answers for an instant before the oldest stored version, and then sets `isBeforeRecord`. Null if the company
  * is not stored.
  * @param undated how a representative without a start date counts before the oldest version

@@ -195,7 +195,7 @@ const withoutOverlaps = (
 /**
  * A company at a past instant according to what is known now: the version that was stored then, with what later
  * versions say about dates. Every other change takes effect when it is stored ("When a signature counts" in
- * `docs/desk/orders.md`).
+ * `docs/desk/signing-rules.md`).
  * @param since the versions stored since, oldest first
  */
 export const companyAsKnown = (base: Company, since: readonly Company[]): Company => {
