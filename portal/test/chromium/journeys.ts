@@ -56,6 +56,21 @@ export const journeyTests = (): void => {
 };
 
 export const outageTests = (): void => {
+  it('names every queue, and fits its counts and button on a phone and on a wide screen', async () => {
+    // Which queues have work depends on the time of day, so the response shows work in all of them.
+    await page.route('**/v1/operations', async (route) => {
+      const response = await route.fetch();
+      const operations: Operations = await response.json();
+      const queues = operations.queues.map((queue) => ({ ...queue, waiting: 12_345, dead: 1_234 }));
+      await route.fulfill({ response, json: { ...operations, queues } });
+    });
+    await as('Renata Prado', '/operacao');
+    await page.getByRole('row', { name: /^Manutenção do lake 12\.345/ }).waitFor();
+    // A queue without a name is shown by its key, which begins with a small letter.
+    expect(await page.locator('.queues tbody th', { hasText: /^[a-z]/ }).allTextContents()).toEqual([]);
+    expect([...(await inaccessible()), ...(await inaccessible())]).toEqual([]);
+  });
+
   it('shows a partner outage within five seconds, the orders waiting for it, and the recovery', async () => {
     desk.parts.alerts.start();
     await openSeparatePage();

@@ -19,6 +19,7 @@ const queues: Record<string, string> = {
   notification: 'Avisos a quem assina',
   arrivals: 'Chegada dos avisos',
   mail: 'E-mail',
+  'mail-retention': 'Guarda dos e-mails',
   housekeeping: 'Prazos das ordens',
   retention: 'Guarda das ordens',
   'mandate-work-list': 'Pendências de cadastro',
@@ -28,6 +29,7 @@ const queues: Record<string, string> = {
   'report-schedules': 'Relatórios agendados',
   'report-orphans': 'Relatórios interrompidos',
   consolidate: 'Consolidação de arquivos',
+  consolidate_assist: 'Apoio à consolidação',
   load: 'Carga de arquivos',
   catalog: 'Catálogo do lake',
   maintenance: 'Manutenção do lake',
@@ -46,6 +48,7 @@ const queues: Record<string, string> = {
   model_watch: 'Medição de modelos',
   'lake-export': 'Cópia para o lake',
   pipeline: 'Pipelines',
+  pipeline_assist: 'Apoio aos pipelines',
   model_train: 'Treino de modelos',
 };
 

@@ -57,7 +57,13 @@ const Standing = ({ operation }: { operation: Operation }) => {
         />
       </div>
       <Section title="Parceiros">
-        <Table className="named" items={partners} keyOf={({ partner }) => partner} columns={partnerColumns} />
+        <Table
+          className="named"
+          items={partners}
+          keyOf={({ partner }) => partner}
+          empty="Nenhum sistema parceiro foi consultado."
+          columns={partnerColumns}
+        />
       </Section>
       <Section
         title="Filas com pendência"
@@ -93,11 +99,11 @@ const partnerColumns: readonly Column<Operation['partners'][number]>[] = [
 
 const queueColumns: readonly Column<Operation['queues'][number]>[] = [
   { name: 'Fila', of: ({ queue }) => queueName(queue) },
-  { name: 'Esperando', className: 'number', of: ({ waiting }) => count(waiting) },
+  { name: 'Esperando', className: 'number jobs-waiting', of: ({ waiting }) => count(waiting) },
   { name: 'Em curso', className: 'number wide-only', of: ({ active }) => count(active) },
   {
     name: 'Paradas',
-    className: 'number',
+    className: 'number jobs-dead',
     of: ({ dead }) => (dead > 0 ? <strong className="error">{count(dead)}</strong> : '–'),
   },
   {
