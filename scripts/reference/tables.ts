@@ -1,6 +1,35 @@
 import { readFile } from 'node:fs/promises';
 import { code, page, table } from './markdown.ts';
 
+/** Headings for the column lists that the public surface identifies by their place in the source. */
+const headings: Record<string, string> = {
+  'archive/table/lookup-index.ts orderLookupDefinition': '`ordens.ordens_arquivadas_busca`',
+  'archive/table/schema.ts archivedOrdersDefinition': '`ordens.ordens_arquivadas`',
+  'consolidate/writing/tables.ts eventColumns': 'A consolidated table',
+  'consolidate/writing/tables.ts quarantineColumns': '`TABLE_quarantine` of a consolidated table',
+  'load/writing/quarantine.ts definition': '`TABLE_quarantine` of a loaded table',
+  'models/batch/score-batch.ts columns': 'The output table of batch scoring',
+  'models/monitoring/score-counts.ts definition': '`gold.monitor_modelos`',
+  'pipelines/cdc/change-table.ts definition': '`mudancas.NAME` of a pipeline',
+  'pipelines/extract/bronze.ts bronzeColumns': '`bronze.NAME` of a pipeline',
+  'pipelines/quality/quality-tables.ts failingRowsDefinition': '`qualidade.linhas_reprovadas`',
+  'pipelines/quality/quality-tables.ts resultsDefinition': '`qualidade.resultados`',
+  'pipelines/quality/quality-tables.ts runColumns': 'Columns of both `qualidade` tables',
+  'pipelines/streams/event-tables.ts eventColumns': '`bronze.NAME` of a stream',
+  'pipelines/streams/event-tables.ts placeColumns': 'Columns of both tables of a stream',
+  'pipelines/streams/event-tables.ts quarantineColumns': '`bronze.NAME_quarentena` of a stream',
+  'pipelines/transform/silver-tables.ts closedColumns': 'Further columns of `silver.NAME_historico`',
+  'pipelines/transform/silver-tables.ts quarantineColumns': '`silver.NAME_quarentena`',
+  'pipelines/transform/silver-tables.ts trackColumns': 'Columns added to `silver.NAME` and its history',
+};
+
+const headingOf = (label: string): string => {
+  if (!label.startsWith('src/')) return code(label);
+  const heading = headings[label.slice('src/'.length)];
+  if (!heading) throw new Error(`${label} has no heading; add one in scripts/reference/tables.ts`);
+  return heading;
+};
+
 /** Reads the columns from the generated public surface, so run `npm run surface` first. */
 export const tablesPage = async (): Promise<string> => {
   const file = new URL('../../surface/current/lake-tables.json', import.meta.url);
@@ -9,7 +38,7 @@ export const tablesPage = async (): Promise<string> => {
     'Lake tables',
     'The built-in tables and their Iceberg types. Column names are Portuguese; see the [glossary](../start/glossario.md). `lastro table NAME` describes any table, including your own.',
     Object.entries(tables).flatMap(([name, columns]) => [
-      `## ${code(name)}`,
+      `## ${headingOf(name)}`,
       table(
         ['Column', 'Type'],
         Object.entries(columns).map(([column, type]) => [code(column), type]),
