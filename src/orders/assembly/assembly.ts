@@ -54,7 +54,7 @@ export const largeAssemblyQueue: Queue<AssemblyJob> = {
 };
 
 /**
- * Size limits of an ordinary company, which is decided in a few milliseconds (`docs/desk/quorum.md`). Larger ones
+ * Size limits of an ordinary company, which is decided in a few milliseconds (`npm run bench:quorum`). Larger ones
  * take up to a second.
  */
 const ordinary = { people: 30, characters: 16_384 };
