@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import giro from '../../examples/models/giro-pj.ts';
+import type { ModelDeclaration } from '../../src/models/definition/declaration.ts';
 import { modelKit } from '../../src/models/definition/define.ts';
 import { type Artefact, writeArtefact } from '../../src/models/training/artefact.ts';
 import type { Evaluation } from '../../src/models/training/evaluation.ts';
@@ -58,9 +59,10 @@ export const givenVersion = (
   pool: Pool,
   change: Partial<Artefact> = {},
   objections: readonly string[] = [],
+  declared: Partial<ModelDeclaration> = {},
 ): Promise<Version> => {
   const artefact = { ...smallArtefact, ...change };
-  const declaration = { ...giro(modelKit), name: artefact.model, area: artefact.area };
+  const declaration = { ...giro(modelKit), name: artefact.model, area: artefact.area, ...declared };
   const fitted = { artefact, ...writeArtefact(artefact), evaluation: smallEvaluation };
   const run = { kind: 'model_train', subject: artefact.model, source: 'test' };
   return runUnderLease({ pool, clock: () => new Date() }, run, ({ runId, at }) =>
