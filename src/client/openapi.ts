@@ -2196,6 +2196,19 @@ export type ReviewCeiling = {
     kind: string;
     outcome: string | null;
     text: string | null;
+    person: string | null;
+    group: string | null;
+    relative: { name: string; email: string } | null;
+    alternatives:
+      | {
+          id: string;
+          requires?: { group: string; min: number | 'all' | 'majority'; by?: 'heads' | 'weight' }[];
+          counting?: 'distinct' | 'cumulative';
+          mandatory?: string[];
+          notTogether?: [string, string][];
+          excludesRequester?: boolean;
+        }[]
+      | null;
   }[];
 };
 
@@ -2285,6 +2298,10 @@ export type CreditModel = {
   pending: {
     change: 'promote' | 'cut_off';
     value: number;
+    cutOff: number | null;
+    maxProbability: number | null;
+    overruled: string[];
+    overruledWords: string[];
     requestedBy: string;
     requestedAt: string;
     reason: string;

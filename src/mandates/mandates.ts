@@ -19,7 +19,7 @@ export {
 export { listPowerKeys, readPowersAsKnown } from './source/powers-as-known.ts';
 export { isOnlyFromMandates } from './source/responses.ts';
 export { usesStoredRecords, withMandates } from './source/sources.ts';
-export { approveCeiling, listOpenCeilings } from './store/answer-ceilings.ts';
+export { approveCeiling, listOpenCeilings, type OpenCeiling } from './store/answer-ceilings.ts';
 export { type EarlierAnswer, readEarlierAnswers, storeAnswers } from './store/answers.ts';
 export { readCompanyAsKnown } from './store/as-known.ts';
 export {

@@ -173,6 +173,7 @@ const changeModel = async (
 ): Promise<ModelView> => {
   const requester = {
     by: principal.subject,
+    names: principal.names,
     reason,
     at: clock(),
     requirePerson: () => requirePerson(principal, 'request or approve a change of this model'),

@@ -91,6 +91,10 @@ export const modelSchema = z
         z.object({
           change: z.enum(['promote', 'cut_off']),
           value: z.int().describe('The version, or the cut-off.'),
+          cutOff: z.int().nullable().describe('The cut-off after the change; null if it was not recorded.'),
+          maxProbability: z.number().nullable().describe('Set if the cut-off is stated as a probability.'),
+          overruled: z.array(z.string()).describe('The gate’s objections that the promotion overrules.'),
+          overruledWords: z.array(z.string()).describe('The same objections in Portuguese.'),
           requestedBy: z.string(),
           requestedAt: instant,
           reason: z.string(),
@@ -234,6 +238,8 @@ export const modelView = async (db: Db, principal: Principal, model: string): Pr
     measuredAt: watch?.measuredAt.toISOString() ?? null,
     pending: (await pendingChanges(db, model)).map((each) => ({
       ...each,
+      overruled: [...each.overruled],
+      overruledWords: each.overruled.map(objectionWords),
       requestedAt: each.requestedAt.toISOString(),
     })),
     ...nothingMeasured,

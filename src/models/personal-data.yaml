@@ -17,5 +17,5 @@
     model_comparisons: { plain: model result }
     model_reports: { plain: model report retrain }
     model_cut_offs: { kept: changed_by reason, text: reason, plain: model }
-    model_change_requests: { kept: requested_by reason, text: reason, plain: model change }
+    model_change_requests: { kept: requested_by reason, text: reason, plain: model change overruled }
     model_validations: { plain: model counts }

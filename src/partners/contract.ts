@@ -176,10 +176,12 @@ export type Approval = ApprovalTerms &
         settlement: unknown;
         review: string;
         reviewer: string;
+        /** The reviewer's other subject ids, if any are known. */
+        aliases?: string[] | undefined;
         reviewerName: string | null;
         reviewedAt: string;
         /** The second person who approved `maxCents`, and the ceiling without that approval. */
-        raised?: { by: string; fromCents: number } | undefined;
+        raised?: { by: string; aliases?: string[] | undefined; fromCents: number } | undefined;
       }
   );
 

@@ -30,7 +30,14 @@ export const openBank = async () => {
   });
   const rights = { aud: 'lastro', scope: 'admin', areas: ['*'] };
   const person = (name: string, claims: JWTPayload = {}): Promise<string> =>
-    issuer.token({ ...rights, azp: 'portal', sub: name, email: `${name}@bank.example`, auth_time: 1, ...claims });
+    issuer.token({
+      ...rights,
+      azp: 'portal',
+      sub: name,
+      email: `${name}@bank.example`,
+      auth_time: 1,
+      ...claims,
+    });
   const call = (method: string, path: string, as: string, body?: object): Promise<Reply> =>
     desk.call(method, path, { as, body });
   /** Returns the body of a request that must succeed. */
@@ -43,7 +50,10 @@ export const openBank = async () => {
   // The API stores the names of new callers once a second.
   for (const as of [author, await person('bia', { sub: 'pairwise-bia' }), approver])
     await succeed('GET', '/v1/mandates/areas', as);
-  await eventually('the callers to be stored', async () => (await wasSeen(desk.db, '*', ['bia'])) || undefined);
+  await eventually(
+    'the callers to be stored',
+    async () => (await wasSeen(desk.db, '*', ['bia'])) || undefined,
+  );
   let serial = 0;
   return {
     desk,

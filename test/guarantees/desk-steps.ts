@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { expect } from 'vitest';
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
-import { isDecided, isWaiting } from '../services/desk.ts';
+import { eventually, isDecided, isWaiting } from '../services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
 import { contractPdf, signPdf } from '../services/signed-pdfs.ts';
 import type { Bank, Request, Step } from './bank.ts';
@@ -39,7 +39,7 @@ const place = async (bank: Bank, cnpj: string, as: string): Promise<string> =>
   (await settled(bank, (await bank.post('/v1/orders', as, orderOf(cnpj))).orderKey)).orderKey;
 
 const propose = async (bank: Bank, records: object): Promise<Pick<Request, 'shown' | 'approve'>> => {
-  const { id } = await bank.post('/v1/mandates/changes', bank.author, { records, reason: 'Ata.' });
+  const { id } = await bank.post('/v1/mandates/changes', bank.author, { records, reason: 'Ata de eleição.' });
   const { digest, records: shown } = await bank.get(`/v1/mandates/changes/${id}`, bank.approver);
   return { shown, approve: (as) => bank.call('POST', `/v1/mandates/changes/${id}/approve`, as, { digest }) };
 };
@@ -106,7 +106,9 @@ const mandateSteps: Step[] = [
     operationId: 'approveMandateChange',
     request: async (bank) => {
       const person = { cpf: cpfNumber(100 + bank.next()), name: 'Ivo Lins', born: '1980-01-01' };
-      const { cnpj } = await newCompany(bank, { people: [{ ...director, cpf: person.cpf, name: person.name }] });
+      const { cnpj } = await newCompany(bank, {
+        people: [{ ...director, cpf: person.cpf, name: person.name }],
+      });
       await bank.desk.apply({ people: [{ ...person, deceased: true }] });
       return {
         ...(await propose(bank, { people: [person] })),
@@ -167,7 +169,13 @@ const waitingOrder = async (bank: Bank, more: object = {}) => {
     orderKey,
     shown: questions,
     changes: [{ kind: 'fact', text }],
-    approve: (as: string) => bank.call('POST', path, as, { ...grounds, settlements, digest, ...more }),
+    approve: async (as: string) => {
+      const reply = await bank.call('POST', path, as, { ...grounds, settlements, digest, ...more });
+      // An accepted review ends in a decision, or in other questions.
+      const isAnswered = async () => (await bank.get(path, as)).digest !== digest || undefined;
+      if (reply.status === 202) await eventually('the order to be decided again', isAnswered);
+      return reply;
+    },
     alter: () => store({ facts: { ata: 'aprovação da assembleia' } }),
   };
 };
@@ -192,7 +200,7 @@ const ceilingStep = (name: string, { fields, answer, shown }: Doubt): Step => ({
     const [question] = (await bank.get(path, bank.author)).questions;
     const settlements = [{ party: 0, ...answer(question) }];
     await bank.post(path, bank.author, { ...grounds, settlements, keep: { until, upToCents: 900_000 } });
-    await settled(bank, orderKey);
+    await bank.desk.until(orderKey, isDecided, { as: bank.system });
     const { items } = await bank.get('/v1/reviews/ceilings', bank.approver);
     const ceiling = items.find((item: { orderKey: string }) => item.orderKey === orderKey);
     return {
@@ -219,7 +227,17 @@ const orderSteps: Step[] = [
     operationId: 'reviewOrder',
     request: async (bank) => {
       const order = await waitingOrder(bank);
-      return { ...order, isInEffect: async () => (await settled(bank, order.orderKey)).verdict === 'quorum' };
+      const path = `/v1/orders/${order.orderKey}`;
+      return {
+        ...order,
+        isInEffect: async () => (await settled(bank, order.orderKey)).verdict === 'quorum',
+        // A change reaches open orders through a job. If the review comes first, the order is put on hold.
+        isAlteredInEffect: async () => {
+          const asksAgain = async () => JSON.stringify(await bank.get(`${path}/review`, bank.approver));
+          await expect.poll(asksAgain).toContain('aprovação da assembleia');
+          return !isWaiting(await bank.get(path, bank.system));
+        },
+      };
     },
   },
   {
@@ -268,7 +286,9 @@ const orderSteps: Step[] = [
       let other = '';
       return {
         shown: await listed(),
-        changes: [{ sha256, otherOrders: [], check: { signatures: [{ cpf: director.cpf, status: 'valid' }] } }],
+        changes: [
+          { sha256, otherOrders: [], check: { signatures: [{ cpf: director.cpf, status: 'valid' }] } },
+        ],
         approve: (as) => bank.call('POST', `${path}/signed-documents/${sha256}/confirm`, as),
         isInEffect: async () => (await bank.get(path, bank.system)).signingState === 'signed',
         alter: async () => {

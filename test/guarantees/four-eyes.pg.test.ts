@@ -15,7 +15,7 @@ afterAll(() => bank?.close());
 const secondPersonRequired = { status: 403, body: { type: '/problems/second-person-required' } };
 
 // The tests of a step share one request, and run in order.
-describe.each(steps)('$name', (step) => {
+describe.each(steps.map((step) => [step.name, step] as const))('%s', (_name, step) => {
   let request: Request;
   beforeAll(async () => {
     request = await step.request(bank);
@@ -78,7 +78,7 @@ type Operation = {
 
 it('has a row for every operation that the OpenAPI description shows to be an approval', async () => {
   const { paths, components } = await bank.get('/openapi.json', bank.system);
-  const wording = /approve|confirm|grant|second.person|another person|two people|four.eyes/i;
+  const wording = /\/(approv(e|al)|confirm|grant)\b|second.person|another person|two people|four.eyes/i;
   const approvals = Object.entries<Record<string, Operation>>(paths).flatMap(([path, operations]) =>
     Object.entries(operations).flatMap(([method, { responses, operationId, summary, description }]) => {
       const refusal = components.responses?.[responses[403]?.$ref?.split('/').at(-1) ?? ''] ?? responses[403];
@@ -86,7 +86,7 @@ it('has a row for every operation that the OpenAPI description shows to be an ap
       return method !== 'get' && wording.test(text) ? [operationId] : [];
     }),
   );
-  // These only mention an approval.
-  const others = ['proposeMandateChange', 'rejectMandateChange', 'askLake'];
+  // This is the first person's part of a step.
+  const others = ['proposeMandateChange'];
   expect(new Set(approvals)).toEqual(new Set([...steps.map(({ operationId }) => operationId), ...others]));
 });

@@ -4,6 +4,7 @@ import type { Principal } from '../../platform/http/auth.ts';
 import { requireEveryArea, requirePerson } from '../../platform/http/auth.ts';
 import { isForEveryArea } from '../../platform/http/every-area.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
@@ -168,8 +169,13 @@ export const decideAccess = async (
     );
     const [found] = rows;
     if (!found) throw new Problem('not-found', `Access request ${id} not found.`);
-    if (decision === 'grant' && found.solicitante === principal.subject)
-      throw new Problem('second-person-required', 'You cannot grant your own access request.');
+    if (decision === 'grant')
+      await requireSecondPerson(
+        tx,
+        principal,
+        found.solicitante,
+        'You cannot grant your own access request.',
+      );
     if (found.situacao !== from)
       throw new Problem('conflict', `The request is ${accessOf(found, now).status}.`);
     const { rows: changed } = await tx.query<AccessRow>(

@@ -7,6 +7,7 @@ import {
   visibleAreas,
 } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
@@ -248,8 +249,7 @@ export const approveChange = async (
   const loosened = await loosenedAreas(deps, (await loadChange(db, principal, id)).records);
   return transaction(db, async (tx) => {
     const { summary, records, document, ...change } = await loadPending(tx, principal, id);
-    if (summary.author.id === principal.subject)
-      throw new Problem('second-person-required', 'The author of a change cannot approve it.');
+    await requireSecondPerson(tx, principal, summary.author.id, 'The author of a change cannot approve it.');
     requireOutsider(principal, loosened);
     if (digest !== change.digest)
       throw new Problem(

@@ -23,6 +23,8 @@ export type OpenCeiling = {
     kind: string;
     outcome: string | null;
     text: string | null;
+    /** The answer as it was stored, with the ids of people and groups. */
+    settlement: unknown;
   }[];
 };
 
@@ -39,7 +41,7 @@ export const listOpenCeilings = async (
        r.teto_centavos::float8 AS "upToCents", r.valida_ate AS "validTo", r.contrato_id AS "contractId",
        v.motivo AS reason, v.evidencia AS evidence,
        json_agg(json_build_object('id', r.resposta_id, 'party', r.parte, 'power', r.poder, 'kind', r.acerto->'kind',
-         'outcome', r.acerto->'outcome', 'text', r.acerto->'text') ORDER BY r.resposta_id) AS answers
+         'outcome', r.acerto->'outcome', 'text', r.acerto->'text', 'settlement', r.acerto) ORDER BY r.resposta_id) AS answers
      FROM respostas_revisao r JOIN envelopes e USING (envelope_id) JOIN revisoes v USING (revisao_id)
        LEFT JOIN usuarios_portal u ON u.usuario_id = r.revisor
      WHERE r.valida_ate > $2 AND r.revogada_em IS NULL AND ${awaitsSecondPersonSql}
@@ -51,7 +53,7 @@ export const listOpenCeilings = async (
 };
 
 /**
- * Approves the ceiling of a review's kept answers, unless `by` is their reviewer. Undefined if the review has no valid
+ * Approves the ceiling of a review's kept answers. The caller rolls back if `by` is their reviewer. Undefined if the review has no valid
  * kept answer in `areas`. `changed` is false if there was nothing left to approve.
  */
 export const approveCeiling = async (
@@ -64,7 +66,7 @@ export const approveCeiling = async (
        WHERE v.revisao_id = $1 AND r.valida_ate > $4 AND r.revogada_em IS NULL AND ($2::text[] IS NULL OR r.area_id = ANY ($2))
      ), approved AS (
        UPDATE respostas_revisao r SET teto_aprovado_por = $3 FROM envelopes e
-       WHERE e.envelope_id = r.envelope_id AND r.resposta_id IN (SELECT resposta_id FROM kept) AND r.revisor <> $3
+       WHERE e.envelope_id = r.envelope_id AND r.resposta_id IN (SELECT resposta_id FROM kept)
          AND ${awaitsSecondPersonSql} RETURNING 1
      )
      SELECT envelope_id AS "orderKey", area_id AS "areaId", revisor AS reviewer, EXISTS (SELECT FROM approved) AS changed

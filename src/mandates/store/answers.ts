@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { Approval } from '../../partners/contract.ts';
+import { aliasesSql } from '../../platform/identity/same-person.ts';
 import { batched } from '../../platform/postgres/coalesce.ts';
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
@@ -20,6 +21,8 @@ type Row = {
   contrato_id: string | null;
   teto_aprovado_por: string | null;
   revisados_centavos: string;
+  reviewer_aliases: string[];
+  approver_aliases: string[];
 };
 
 /** The amount that the reviewer saw in the order `e`. A ceiling of 0 covers orders without an amount. */
@@ -35,12 +38,15 @@ const keptSql = prepared(
   'mandates.kept-answers',
   `SELECT r.parte, r.resposta_id, r.revisao_id, r.area_id, r.poder, r.acerto, r.documento, r.revisor, u.nome,
      r.revisada_em, r.valida_ate, r.contrato_id, r.teto_aprovado_por, ${reviewedCentsSql} AS revisados_centavos,
+     ${aliasesSql('r.revisor')} AS reviewer_aliases, ${aliasesSql('r.teto_aprovado_por')} AS approver_aliases,
      CASE WHEN ${awaitsSecondPersonSql} THEN ${reviewedCentsSql} ELSE r.teto_centavos END AS teto_centavos
    FROM respostas_revisao r JOIN envelopes e USING (envelope_id) LEFT JOIN usuarios_portal u ON u.usuario_id = r.revisor
    WHERE r.parte = ANY ($1) AND r.valida_ate > $2 AND (r.revogada_em IS NULL OR r.revogada_em > $3)
      AND ($3::timestamptz IS NULL OR r.revisada_em <= $3)
    ORDER BY r.revisada_em DESC, r.resposta_id`,
 );
+
+const ifAny = (aliases: string[]): { aliases?: string[] } => (aliases.length > 0 ? { aliases } : {});
 
 const approvalOf = (row: Row): Approval => ({
   id: row.resposta_id,
@@ -54,10 +60,15 @@ const approvalOf = (row: Row): Approval => ({
   settlement: row.acerto,
   review: row.revisao_id,
   reviewer: row.revisor,
+  ...ifAny(row.reviewer_aliases),
   reviewerName: row.nome,
   reviewedAt: row.revisada_em.toISOString(),
   ...(row.teto_aprovado_por !== null && {
-    raised: { by: row.teto_aprovado_por, fromCents: Number(row.revisados_centavos) },
+    raised: {
+      by: row.teto_aprovado_por,
+      ...ifAny(row.approver_aliases),
+      fromCents: Number(row.revisados_centavos),
+    },
   }),
 });
 

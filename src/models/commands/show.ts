@@ -8,13 +8,29 @@ import { readMonitoringResult } from '../monitoring/monitor.ts';
 import { binLabel } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
-import { pendingChanges } from '../versions/approvals.ts';
+import { type ChangeRequest, pendingChanges } from '../versions/approvals.ts';
 import { cutOffHistory } from '../versions/cut-off.ts';
 import { currentRoles, roleHistory } from '../versions/roles.ts';
 import { findVersion, listVersions, loadArtefact, type Version } from '../versions/versions.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
 
 const percent = (value: number): string => `${(value * 100).toFixed(1)} %`;
+
+const showPending = ({
+  change,
+  value,
+  cutOff,
+  maxProbability,
+  overruled,
+  ...by
+}: ChangeRequest): string[] => [
+  `  pending second approval: ${change.replace('_', '-')} ${value} (${by.requestedBy}: ${by.reason})`,
+  ...(change === 'promote' && cutOff !== null ? [`    with a cut-off of ${cutOff} points`] : []),
+  ...(maxProbability === null
+    ? []
+    : [`    stated as a default probability of ${Number((maxProbability * 100).toFixed(4))}%`]),
+  ...overruled.map((objection) => `    overrules: ${objection}`),
+];
 
 const figures = ({ auc, aucError, ks }: Pick<Evaluation, 'auc' | 'aucError' | 'ks'>): string =>
   `AUC ${auc?.toFixed(3) ?? 'unknown'} ± ${aucError?.toFixed(3) ?? '?'}, KS ${ks?.toFixed(3) ?? 'unknown'}`;
@@ -131,10 +147,7 @@ export const showCommand = async (
       ({ cutOff, version, at, by, reason }) =>
         `  ${at.toISOString()}: cut-off ${cutOff}${version === null ? '' : ` for version ${version}`} (${by}: ${reason})`,
     ),
-    ...pending.map(
-      (each) =>
-        `  pending second approval: ${each.change.replace('_', '-')} ${each.value} (${each.requestedBy}: ${each.reason})`,
-    ),
+    ...pending.flatMap(showPending),
   ];
   await writeOutput(
     context,

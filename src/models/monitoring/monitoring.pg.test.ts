@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { mintToken } from '../../../sandbox/token.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { portfolioModel } from '../../../test/models/synthetic-portfolio.ts';
 import { openAlertWatch } from '../../../test/services/alert-watch.ts';
@@ -223,13 +222,6 @@ test('changes a model that requires two people only after a second person approv
     status: 'requested',
   });
   expect((await desk.model('promote', 'dupla', '1', '--reason', 'again')).status).toBe('requested');
-  const system = await mintToken({
-    issuer: desk.sandbox.issuer,
-    area: 'CRD01',
-    scope: 'models:write',
-    system: true,
-  });
-  expect((await post(system.token)).status).toBe(403);
   expect((await post(await desk.token('CRD01', 'models:write'))).body).toMatchObject({
     champion: { number: 1 },
     pending: [],

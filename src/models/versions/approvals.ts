@@ -1,7 +1,18 @@
+import { isSamePerson } from '../../platform/identity/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 
-/** A change to a model. `value` is the version to promote, or the new cut-off. */
-export type ModelChange = { readonly change: 'promote' | 'cut_off'; readonly value: number };
+/** A change to a model, with everything that it brings. */
+export type ModelChange = {
+  readonly change: 'promote' | 'cut_off';
+  /** The version to promote, or the new cut-off. */
+  readonly value: number;
+  /** The cut-off after the change. Null in requests of release 0.3. */
+  readonly cutOff: number | null;
+  /** The probability of default, if the cut-off is stated as one. Later versions inherit that unit. */
+  readonly maxProbability: number | null;
+  /** The gate's objections that a promotion overrules. */
+  readonly overruled: readonly string[];
+};
 
 export type ChangeRequest = ModelChange & {
   readonly requestedBy: string;
@@ -28,29 +39,44 @@ export const needsTwoPeople = async (
 /** The changes that wait for a second person. */
 export const pendingChanges = async (db: Db, model: string): Promise<ChangeRequest[]> => {
   const { rows } = await db.query<ChangeRequest>(
-    `SELECT change, value, requested_by AS "requestedBy", requested_at AS "requestedAt", reason
+    `SELECT change, value, cut_off AS "cutOff", probability AS "maxProbability", overruled,
+       requested_by AS "requestedBy", requested_at AS "requestedAt", reason
      FROM model_change_requests WHERE model = $1 ORDER BY change`,
     [model],
   );
   return rows;
 };
 
+/** Whether a request covers everything that a change would do now. */
+const covers = (open: ModelChange, now: ModelChange): boolean =>
+  open.value === now.value &&
+  (open.cutOff === null || open.cutOff === now.cutOff) &&
+  open.maxProbability === now.maxProbability &&
+  now.overruled.every((objection) => open.overruled.includes(objection));
+
 /**
  * Records one person's approval. If someone else has requested the same change, that request is closed and returned.
  * Otherwise this becomes the open request of its kind. The caller holds the model's lock.
+ * @param names the person's user names and e-mail addresses
  */
 export const approveChange = async (
   tx: Tx,
   model: string,
   approval: ChangeRequest,
+  names: readonly string[] = [],
 ): Promise<ChangeRequest | undefined> => {
-  const { change, value, requestedBy, requestedAt, reason } = approval;
-  const open = (await pendingChanges(tx, model)).find((each) => each.change === change);
+  const { change, value, cutOff, maxProbability, overruled, requestedBy, requestedAt, reason } = approval;
+  const same = (await pendingChanges(tx, model)).find(
+    (open) => open.change === change && covers(open, approval),
+  );
   await tx.query('DELETE FROM model_change_requests WHERE model = $1 AND change = $2', [model, change]);
-  if (open?.value === value && open.requestedBy !== requestedBy) return open;
+  if (same && !(await isSamePerson(tx, { subject: requestedBy, names }, same.requestedBy))) return same;
+  // A repeated request keeps its first id, because less may be known about the person's other one.
+  const by = same?.requestedBy ?? requestedBy;
   await tx.query(
-    `INSERT INTO model_change_requests (model, change, value, requested_by, requested_at, reason) VALUES ($1, $2, $3, $4, $5, $6)`,
-    [model, change, value, requestedBy, requestedAt, reason],
+    `INSERT INTO model_change_requests (model, change, value, cut_off, probability, overruled, requested_by, requested_at, reason)
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
+    [model, change, value, cutOff, maxProbability, JSON.stringify(overruled), by, requestedAt, reason],
   );
   return undefined;
 };

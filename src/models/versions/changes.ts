@@ -17,6 +17,8 @@ export type ChangeStatus = 'applied' | 'requested';
 
 export type Requester = {
   readonly by: string;
+  /** The requester's user names and e-mail addresses. */
+  readonly names?: readonly string[] | undefined;
   readonly reason: string;
   readonly at: Date;
   /** Called if the change needs two people; throws unless the requester is known to be a person. */
@@ -28,12 +30,17 @@ const authorize = async (
   tx: Tx,
   version: Version,
   change: ModelChange,
-  { by, reason, at, requirePerson }: Requester,
+  { by, names, reason, at, requirePerson }: Requester,
 ): Promise<string | undefined> => {
   if (!(await needsTwoPeople(tx, version))) return reason;
   requirePerson?.();
   const { model, areaId } = version;
-  const first = await approveChange(tx, model, { ...change, requestedBy: by, requestedAt: at, reason });
+  const first = await approveChange(
+    tx,
+    model,
+    { ...change, requestedBy: by, requestedAt: at, reason },
+    names,
+  );
   if (first) return `${reason} (requested by ${first.requestedBy}: ${first.reason})`;
   await recordAudit(tx, {
     at,
@@ -62,7 +69,9 @@ export const requestPromotion = async (
   if ((await currentRoles(tx, model)).champion === number) return 'applied';
   const { objections } = await judge(tx, version);
   if (objections.length > 0 && !despiteObjections) throw new ObjectionsError(model, number, objections);
-  const reason = await authorize(tx, version, { change: 'promote', value: number }, request);
+  const { from: cutOff, maxProbability = null } = (await loadWithCutOff(tx, model, number)).approve;
+  const terms = { value: number, cutOff, maxProbability, overruled: objections };
+  const reason = await authorize(tx, version, { change: 'promote', ...terms }, request);
   if (reason === undefined) return 'requested';
   await promote(
     deps,
@@ -107,7 +116,8 @@ export const requestCutOff = async (
   const cutOff = typeof wanted === 'number' ? wanted : cutOffFor(calibration, wanted.probability);
   if (before === cutOff && probability === approve.maxProbability) return 'applied';
   const version = await findVersion(tx, model, String(champion));
-  const reason = await authorize(tx, version, { change: 'cut_off', value: cutOff }, request);
+  const terms = { value: cutOff, cutOff, maxProbability: probability ?? null, overruled: [] };
+  const reason = await authorize(tx, version, { change: 'cut_off', ...terms }, request);
   if (reason === undefined) return 'requested';
   await storeCutOff(tx, version, { by: request.by, at: request.at, reason, before, cutOff, probability });
   return 'applied';

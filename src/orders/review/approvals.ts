@@ -1,4 +1,5 @@
 import type { Approval, ApprovalTerms } from '../../partners/contract.ts';
+import { isAmong } from '../../platform/identity/same-person.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { parseInput } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
@@ -54,9 +55,10 @@ export const approvalsFor = (
     if (approval.contractId !== null && approval.contractId !== request.contractId) return [];
     const { question, answer } = contentOf(approval);
     if (!newest.has(question)) newest.set(question, answer);
-    if (newest.get(question) !== answer || approval.reviewer === createdBy) return [];
-    const { raised, ...usable } = approval;
-    return [raised?.by === createdBy ? { ...usable, maxCents: raised.fromCents } : usable];
+    const { raised, aliases = [], ...usable } = approval;
+    if (newest.get(question) !== answer || isAmong(createdBy, [approval.reviewer, ...aliases])) return [];
+    const isOwnCeiling = raised && isAmong(createdBy, [raised.by, ...(raised.aliases ?? [])]);
+    return [isOwnCeiling ? { ...usable, maxCents: raised.fromCents } : usable];
   });
 };
 

@@ -6,9 +6,11 @@ import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { principalOf } from '../../platform/http/server.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
+import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { OrdersDeps } from '../dependencies.ts';
+import { answerDetailsSchema, withAnswerDetails } from './answer-details.ts';
 
 const operation = operationsOf('desk');
 
@@ -32,6 +34,7 @@ const ceilingSchema = z
         kind: z.string(),
         outcome: z.string().nullable(),
         text: z.string().nullable(),
+        ...answerDetailsSchema.shape,
       }),
     ),
   })
@@ -53,7 +56,10 @@ export const addCeilingRoutes = (app: App, { db, clock }: Pick<OrdersDeps, 'db' 
       description: 'The oldest 200. To refuse one, revoke its answers or leave it unapproved.',
     }),
     async (request) => ({
-      items: await listOpenCeilings(db, { areas: visibleAreas(principalOf(request)), at: clock() }),
+      items: await withAnswerDetails(
+        db,
+        await listOpenCeilings(db, { areas: visibleAreas(principalOf(request)), at: clock() }),
+      ),
     }),
   );
   app.post(
@@ -74,11 +80,12 @@ export const addCeilingRoutes = (app: App, { db, clock }: Pick<OrdersDeps, 'db' 
       await transaction(db, async (tx) => {
         const found = await approveCeiling(tx, { reviewId, areas: visibleAreas(principal), by, at });
         if (!found) throw new Problem('not-found', 'No such review has a valid kept answer.');
-        if (found.reviewer === by)
-          throw new Problem(
-            'second-person-required',
-            'A reviewer cannot approve the ceiling of their own answer.',
-          );
+        await requireSecondPerson(
+          tx,
+          principal,
+          found.reviewer,
+          'A reviewer cannot approve the ceiling of their own answer.',
+        );
         if (!found.changed) return;
         const { orderKey: resource, areaId } = found;
         const action = 'review.approve_ceiling';

@@ -1,6 +1,7 @@
 import { listDocuments, storeAnswers } from '../../mandates/mandates.ts';
 import { requirePerson } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
@@ -93,8 +94,12 @@ export const reviewOrder = async (
   requirePerson(reader.principal, 'review an order');
   const order = await getOrderAwaitingReview(deps, reader, orderKey);
   const author = reader.principal.subject;
-  if (order.createdBy.id === author)
-    throw new Problem('second-person-required', 'The creator of an order cannot review it.');
+  await requireSecondPerson(
+    deps.db,
+    reader.principal,
+    order.createdBy.id,
+    'The creator of an order cannot review it.',
+  );
   const settlements = await bindResolutions(deps, order, review.settlements, review.digest);
   const document = await citedDocument(deps, order, review.document);
   const inputs = await loadInputs(deps.db, orderKey);

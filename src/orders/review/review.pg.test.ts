@@ -136,17 +136,6 @@ describe('rejected reviews', () => {
     unread = await waitingOrder('unread_rule');
   });
 
-  it("rejects a review by the order's creator", async () => {
-    const staff = await desk.token('CRD01', 'orders:read orders:write orders:review');
-    const { orderKey } = await desk.place(orderOf('other_reservation'), { as: staff });
-    const order = await desk.until(orderKey, isWaiting);
-    const settlement = { kind: 'reservation', party: 0, person: personOf(order), reservation: 0 };
-    expect(await review(order, [{ ...settlement, outcome: 'does_not_apply' }], staff)).toMatchObject({
-      status: 403,
-      body: { type: '/problems/second-person-required' },
-    });
-  });
-
   it('rejects a review of a decided order', async () => {
     const order = await desk.decide(orderOf('alone'));
     const settlement = { kind: 'rule', party: 0, rule: 'regra-1', outcome: 'does_not_apply' };

@@ -5,7 +5,8 @@ import { plainDocument } from '../../shared/written/document.ts';
 
 const id = text(200).min(1);
 
-const alternative = z.strictObject({
+/** One way to satisfy a rule, as a reviewer reads its text. */
+export const alternativeSchema = z.strictObject({
   id,
   requires: z
     .array(
@@ -42,7 +43,7 @@ const ruleSettlement = z
     rule: id,
     outcome: z.enum(['applies', 'does_not_apply']),
     alternatives: z
-      .array(alternative)
+      .array(alternativeSchema)
       .min(1)
       .exactOptional()
       .describe('The alternatives that an applicable permitting rule states, as read by the reviewer.'),

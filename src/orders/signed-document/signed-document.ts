@@ -1,6 +1,7 @@
 import { putContent } from '../../mandates/mandates.ts';
 import { callerKey, requirePerson } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { PdfChecker } from '../../platform/signed-pdf/check-pdf.ts';
@@ -131,8 +132,12 @@ export const confirmSignedDocument = async (
 ): Promise<void> => {
   requirePerson(reader.principal, "confirm that a document is an order's contract");
   const actor = actorOf(reader);
-  if (createdBy.id === actor.author)
-    throw new Problem('second-person-required', 'The creator of an order cannot confirm its document.');
+  await requireSecondPerson(
+    deps.db,
+    reader.principal,
+    createdBy.id,
+    'The creator of an order cannot confirm its document.',
+  );
   const rechecks = await recheckStored(
     deps,
     await readSignable(deps.db, orderKey),

@@ -12,7 +12,7 @@ export type SeenCaller = {
 export const everyClient = '*';
 
 /** Names are only ever compared, so the table holds no readable e-mail address. */
-const nameHash = (name: string): string => hash('sha256', name.toLowerCase(), 'base64url');
+export const nameHash = (name: string): string => hash('sha256', name.toLowerCase(), 'base64url');
 
 /** Records callers, so that an operator can name them later. Earlier names of a caller stay. */
 export const recordCallers = async (db: Db, callers: readonly SeenCaller[]): Promise<void> => {

@@ -8,18 +8,29 @@ import { AreaField, TextField } from '../../parts/field.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { percent } from '../insights/period.ts';
+
+const changeWords = ({ change, value, cutOff, maxProbability }: CreditModel['pending'][number]): string => {
+  const unit =
+    maxProbability === null ? '' : ` (probabilidade de inadimplência de até ${percent(maxProbability)})`;
+  if (change === 'cut_off') return `Mudar o corte para ${count(value)} pontos${unit}`;
+  return `Promover a versão ${value}${cutOff === null ? '' : `, com corte de ${count(cutOff)} pontos${unit}`}`;
+};
 
 /** Changes that one person requested and a second has yet to approve. */
 export const Pending = ({ model: { pending } }: { model: CreditModel }) =>
   pending.length > 0 && (
     <Section title="Aguarda uma segunda pessoa">
       <ul className="dotted">
-        {pending.map(({ change, value, requestedBy, requestedAt, reason }) => (
-          <li key={change}>
-            {change === 'promote'
-              ? `Promover a versão ${value}`
-              : `Mudar o corte para ${count(value)} pontos`}
-            . Pedido por {requestedBy} {instantInWords(requestedAt)}: {reason}
+        {pending.map((request) => (
+          <li key={request.change}>
+            {changeWords(request)}. Pedido por {request.requestedBy} {instantInWords(request.requestedAt)}:{' '}
+            {request.reason}
+            {request.overruledWords.map((objection) => (
+              <p key={objection} className="soft">
+                Objeção desconsiderada: {objection}
+              </p>
+            ))}
           </li>
         ))}
       </ul>
@@ -56,14 +67,15 @@ const ChangeCutOff = ({
   close: () => void;
 }) => {
   const { call } = useDesk();
-  const [score, setScore] = useState(
-    String(pending.find(({ change }) => change === 'cut_off')?.value ?? cutOff),
-  );
+  // The request as it was when the dialog opened, so that a later one is not approved unseen.
+  const [requested] = useState(pending.find(({ change }) => change === 'cut_off'));
+  const [score, setScore] = useState(String(requested?.value ?? cutOff));
+  const maxProbability = requested?.value === Number(score) ? requested.maxProbability : null;
   const [reason, setReason] = useState('');
   const change = useChange(async () => {
     await call('POST /v1/models/{model}/cut-off', {
       path: { model },
-      body: { cutOff: Number(score), reason },
+      body: maxProbability === null ? { cutOff: Number(score), reason } : { maxProbability, reason },
     });
     close();
   });

@@ -8,6 +8,7 @@ import { useApiQuery } from '../../parts/api-query.ts';
 import { Confirm } from '../../parts/confirm.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { groupName } from '../../words/decision.ts';
 
 const outcomeWords: Readonly<Record<string, string>> = {
   applies: 'aplica-se',
@@ -21,8 +22,35 @@ const outcomeWords: Readonly<Record<string, string>> = {
 const ceilingWords = ({ upToCents }: ReviewCeiling): string =>
   upToCents === null ? 'sem teto' : money(upToCents);
 
-const answerWords = ({ party, text, outcome }: ReviewCeiling['answers'][number]): string =>
-  `${document(party)}: ${text ? `“${text}”, ` : ''}${outcomeWords[outcome ?? ''] ?? 'pessoa indicada'}`;
+type Answer = ReviewCeiling['answers'][number];
+
+const quantityWords: Readonly<Record<string, string>> = { all: 'todos', majority: 'a maioria' };
+
+const alternativeWords = (alternative: NonNullable<Answer['alternatives']>[number]): string => {
+  const { requires = [], mandatory = [], notTogether = [], counting, excludesRequester } = alternative;
+  const signers = requires.map(
+    ({ min, group, by }) =>
+      `${quantityWords[min] ?? min} de ${groupName(group)}${by === 'weight' ? ', por participação' : ''}`,
+  );
+  const conditions = [
+    ...notTogether.map((pair) => `nunca ${pair.join(' com ')}`),
+    ...(counting === 'cumulative' ? ['uma pessoa pode contar em mais de um grupo'] : []),
+    ...(excludesRequester ? ['exceto quem pede'] : []),
+  ];
+  return (
+    [...mandatory, ...signers].join(' e ') + (conditions.length > 0 ? ` (${conditions.join('; ')})` : '')
+  );
+};
+
+const answerWords = ({ party, text, outcome, person, group, relative, alternatives }: Answer): string => {
+  const parts = [
+    person && (group ? `${person} (${groupName(group)})` : person),
+    text && `“${text}”`,
+    relative ? `assina ${relative.name} (${relative.email})` : outcomeWords[outcome ?? ''],
+    alternatives && `com a assinatura de ${alternatives.map(alternativeWords).join(', ou ')}`,
+  ];
+  return `${document(party)}: ${parts.filter((part) => part).join(', ')}`;
+};
 
 /**
  * Lists the reusable review answers whose amount ceiling exceeds the reviewed order's amount, which a second

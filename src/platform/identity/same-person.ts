@@ -1,0 +1,51 @@
+import type { Principal } from '../http/auth.ts';
+import { Problem } from '../http/problem.ts';
+import type { Db } from '../postgres/pool.ts';
+import { nameHash } from './known-callers.ts';
+
+/**
+ * SQL array of the other subjects that have presented a user name or e-mail address of `subject`. An issuer may give a
+ * person a different subject at each client, and two issuers may know the same person.
+ */
+export const aliasesSql = (subject: string): string =>
+  `ARRAY(SELECT DISTINCT other.subject FROM known_callers own JOIN known_callers other USING (name_hash)
+     WHERE own.subject = ${subject} AND own.name_hash <> '' AND other.name_hash <> '' AND other.subject <> own.subject)`;
+
+/** Whether a subject is one of `ids`. Case is ignored, because a subject may be a login as it was typed. */
+export const isAmong = (subject: string, ids: readonly string[]): boolean =>
+  ids.some((id) => id.toLowerCase() === subject.toLowerCase());
+
+/** Whether a caller is the person who acted as `author`: they share an id, a user name or an e-mail address. */
+export const isSamePerson = async (
+  db: Db,
+  { subject, names = [] }: Pick<Principal, 'subject' | 'names'>,
+  author: string,
+): Promise<boolean> => {
+  const own = [subject, ...names];
+  if (isAmong(author, own)) return true;
+  // The names in the caller's token may not have been stored yet.
+  const { rowCount } = await db.query(
+    `SELECT FROM known_callers WHERE subject = $1 AND (name_hash = ANY ($2) OR $3 = ANY (${aliasesSql('$1')})) LIMIT 1`,
+    [author, own.map(nameHash), subject],
+  );
+  return rowCount === 1;
+};
+
+/**
+ * Guards the approval of something that `author` did.
+ * @param refusal a sentence that says what the author cannot do
+ * @throws Problem `second-person-required`
+ */
+export const requireSecondPerson = async (
+  db: Db,
+  caller: Pick<Principal, 'subject' | 'names'>,
+  author: string,
+  refusal: string,
+): Promise<void> => {
+  if (!(await isSamePerson(db, caller, author))) return;
+  const cause =
+    caller.subject === author
+      ? ''
+      : ' Accounts that share an id, a user name or an e-mail address count as one person.';
+  throw new Problem('second-person-required', refusal + cause);
+};
