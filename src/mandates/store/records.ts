@@ -206,16 +206,20 @@ const maxHoldings = 20;
 export const readHoldings = async (own: Versioned, read: ReadCompany): Promise<Map<string, Versioned>> => {
   const found = new Map<string, Versioned>();
   const followed = new Set([own]);
+  const signByOwnMandate = new Set<string>();
   for (const { content } of followed) {
     const byOwnMandate = holdingsOf(content);
     // A company whose signers are named here is read too: it may be closed, or forbid the act.
     for (const cnpj of listedCompanies(content)) {
-      const isFollowed = byOwnMandate.includes(cnpj);
-      if (isFollowed && followed.size > maxHoldings) continue;
+      if (byOwnMandate.includes(cnpj)) {
+        signByOwnMandate.add(cnpj);
+        if (followed.size > maxHoldings && !found.has(cnpj)) continue;
+      }
       const holding = found.get(cnpj) ?? (await readOwnOrHeadOffice(cnpj, read));
       if (!holding) continue;
       found.set(cnpj, holding);
-      if (isFollowed) followed.add(holding);
+      // The limit never leaves a record half read: the companies that it lists may be closed.
+      if (signByOwnMandate.has(cnpj)) followed.add(holding);
     }
   }
   return found;
