@@ -1,13 +1,18 @@
 import { roleId } from '../model/fields.ts';
-import type { Representative } from '../model/schema.ts';
+import { termOf } from '../model/instruments.ts';
+import type { Company, Representative } from '../model/schema.ts';
 import type { SheetRow } from './rows.ts';
 
 /**
  * Returns the fields that a new term inherits from the person's latest term in that role, so that a renewal never
  * lifts a restriction by omission.
  */
-export const renewalOf = (terms: readonly Representative[]): Partial<Representative> | undefined => {
-  const latest = terms.toSorted((one, other) => (one.from ?? '').localeCompare(other.from ?? '')).at(-1);
+export const renewalOf = (
+  company: Pick<Company, 'instruments'>,
+  terms: readonly Representative[],
+): Partial<Representative> | undefined => {
+  const firstDay = (entry: Representative): string => termOf(company, entry).from ?? '';
+  const latest = terms.toSorted((one, other) => firstDay(one).localeCompare(firstDay(other))).at(-1);
   if (!latest) return undefined;
   const { role, delegatedBy, upTo, limits, suspended, reservations, access } = latest;
   return { role, delegatedBy, upTo, limits, suspended, reservations, access };

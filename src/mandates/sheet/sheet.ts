@@ -81,7 +81,7 @@ const companyEntry = (
   const company = stored ?? { cnpj, name: '' };
   const matched = matchTerms(company, rows, context);
   const isRevoked = (entry: Representative): boolean => grantTermOf(company, entry).revokedAt !== undefined;
-  const bases = rows.map((row) => matched.get(row) ?? renewalOf(termsOf(before, rows, row.values)));
+  const bases = rows.map((row) => matched.get(row) ?? renewalOf(company, termsOf(before, rows, row.values)));
   const isNamed = (role: string): boolean => stored !== undefined && namedRoles(stored).includes(role);
   const listed = rows.map((row, index) => entryOf(row, bases[index], isNamed));
   const line = rows[0]?.line ?? 1;

@@ -50,7 +50,10 @@ export const fieldValue = (
     case 'until':
       return dayOf(text, title, options);
     case 'weight':
-      return (isTyped ? /^\d+$/ : /^(\d+|\d{1,3}(\.\d{3})+)$/).test(text)
+      return (isTyped || optionFor(options.decimal, title) === '.'
+        ? /^\d+$/
+        : /^(\d+|\d{1,3}(\.\d{3})+)$/
+      ).test(text)
         ? Number(text.replaceAll('.', ''))
         : unreadable('a whole number of quotas', text);
     case 'upTo': {
