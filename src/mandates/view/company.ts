@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import type { Approval } from '../../partners/contract.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { analyse } from '../analysis/analyse.ts';
@@ -9,6 +10,7 @@ import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import type { Company } from '../model/schema.ts';
+import { contains, spanOf } from '../model/terms.ts';
 import { readStoredAnswers } from '../store/answers.ts';
 import { listDocuments, type StoredDocument } from '../store/documents.ts';
 import { readStoredCatalog } from '../store/records.ts';
@@ -121,6 +123,18 @@ export const clientDocuments = (
     .map((document) => (document.byClient ? document : { ...document, uploadedBy: null }));
 };
 
+/** Whether an approval of a fact is in force. A refusal prevails over an approval that it wholly covers. */
+const isOnRecord = ({ approvals }: Mandate, fact: string, at: Date): boolean => {
+  const inForce = approvals
+    .filter((one) => 'fact' in one)
+    .filter((one) => one.fact === fact && contains(spanOf(one), at.getTime()));
+  const covers = (refusal: Approval, approval: Approval): boolean =>
+    (refusal.maxCents ?? Infinity) >= (approval.maxCents ?? Infinity) &&
+    (refusal.contractId === null || refusal.contractId === approval.contractId) &&
+    (refusal.powers === null || !!approval.powers?.every((power) => refusal.powers?.includes(power)));
+  return inForce.some((one) => one.holds && !inForce.some((other) => !other.holds && covers(other, one)));
+};
+
 /** Who signs what at an instant, and what expires in the 90 days after it. */
 export const overviewOf = async (
   own: Versioned,
@@ -140,8 +154,6 @@ export const overviewOf = async (
   const input = caseOf(mandate, at.toISOString(), idOf);
   const found = await analyse(caller, 'overview', { input, ends: [...new Set(ending.map((end) => end.at))] });
   const { named } = namesOf([mandate], idOf);
-  const isValid = ({ from, to }: { from: string | null; to: string | null }): boolean =>
-    (from === null || Date.parse(from) <= at.getTime()) && (to === null || at.getTime() < Date.parse(to));
   const signing = (found?.rows ?? []).map((row) => ({
     ...row,
     combinations: named(row.combinations),
@@ -169,9 +181,7 @@ export const overviewOf = async (
     facts: mandate.facts.map(({ id, text = id }) => ({
       id,
       text,
-      isOnRecord: mandate.approvals.some(
-        (one) => 'fact' in one && one.fact === id && one.holds && isValid(one),
-      ),
+      isOnRecord: isOnRecord(mandate, id, at),
     })),
   };
 };
