@@ -1,7 +1,7 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { namesIn, replayCase } from '../../quorum/quorum.ts';
 import { caseFor } from '../model/quorum-case.ts';
-import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } from './acts.ts';
+import { type ActKind, actsOf, type Budget, mergeAmountRanges, namedPowers, withAllFacts } from './acts.ts';
 
 /** The combinations that a change adds and removes for one kind of act. */
 export type ImpactRow = ActKind & {
@@ -60,9 +60,19 @@ const isChangedIn = (cases: readonly QuorumInput[]): ((person: string) => boolea
   return (person) => before?.get(person) !== after?.get(person);
 };
 
-/** Replays every kind of act under the mandate before and after a change. */
-export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget): Impact => {
+/**
+ * Replays every kind of act under the mandate before and after a change.
+ * @param powers all powers that orders can have, if `before` describes only those
+ */
+export const impactOf = (
+  before: QuorumInput,
+  after: QuorumInput,
+  budget: Budget,
+  powers: readonly string[] = [],
+): Impact => {
   const cases = [before, after];
+  const named = namedPowers(cases.flatMap(({ groups, rules, people }) => [groups, rules, people]));
+  const hasOtherPowers = powers.length === 0 || powers.some((power) => !named.includes(power));
   const instants = instantsOf(cases, after.at);
   const readings = cases.some(({ facts }) => facts?.length) ? [false, true] : [false];
   const gains = new Set<string>();
@@ -83,6 +93,7 @@ export const impactOf = (before: QuorumInput, after: QuorumInput, budget: Budget
     for (const ifApproved of readings)
       for (const { kind, act } of actsOf(cases)) {
         if (!budget.hasTime()) return result(false);
+        if (kind.power === null && !hasOtherPowers) continue;
         const asked = (input: QuorumInput) => caseFor(ifApproved ? withAllFacts(input) : input, act, at);
         const replayed = replayCase(asked(before), asked(after));
         if (!replayed) continue;

@@ -21,8 +21,14 @@ export const tasks = {
     losses: quorumLosses(input, ends, budget),
     isWhole: !budget.isSpent(),
   }),
-  impact: ({ input, before }: { input: QuorumInput; before: QuorumInput }, budget: Budget) =>
-    impactOf(before, input, budget),
+  impact: (
+    {
+      input,
+      before,
+      powers,
+    }: { input: QuorumInput; before: QuorumInput; powers?: readonly string[] | undefined },
+    budget: Budget,
+  ) => impactOf(before, input, budget, powers),
   lint: ({ input }: { input: QuorumInput }, _budget: Budget) =>
     lintRules(input, { days: lookAheadDays }).filter(({ code }) => !harmless.includes(code)),
 };

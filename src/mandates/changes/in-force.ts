@@ -114,6 +114,8 @@ export const compareNewPerson = async ({ partners }: InForceDeps, after: Person)
 
 export type ServedPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'rules'> & {
   facts: NonNullable<CompanyPowers['facts']>;
+  /** The powers that the source was asked about. */
+  asked: string[];
 };
 
 /** Returns the powers that orders currently get for a company without a stored record, merged across all powers. */
@@ -122,12 +124,13 @@ export const readServedPowers = async (
   company: string,
 ): Promise<{ comparedWith: Preview['comparedWith']; powers: ServedPowers }> => {
   const domains = await nullIfUnavailable(partners.domains(call));
+  const asked = (domains?.value.powers ?? []).map(({ key }) => key);
   const answers = await Promise.all(
-    (domains?.value.powers ?? []).map(({ key: power }) =>
+    asked.map((power) =>
       nullIfUnavailable(partners.powers({ company, power }, call).then(({ value }) => ({ ...value, power }))),
     ),
   );
-  const powers = merged(answers.filter((answer) => answer !== null));
+  const powers = { ...merged(answers.filter((answer) => answer !== null)), asked };
   const isWhole = domains !== null && answers.every((answer) => answer?.unavailable.length === 0);
   return { comparedWith: sourceOf(isWhole ? powers.representatives.length > 0 : null), powers };
 };
@@ -140,7 +143,7 @@ const withGroupSuffix = <Value>(value: Value, suffix: string): Value =>
  * Merges one response per power into a single mandate. Groups are kept apart, because responses may use the same
  * group id for different people.
  */
-const merged = (answers: readonly CompanyPowers[]): ServedPowers => {
+const merged = (answers: readonly CompanyPowers[]): Omit<ServedPowers, 'asked'> => {
   const variants = [...Map.groupBy(answers, ({ groups }) => canonicalJson(groups)).values()];
   const people = Map.groupBy(
     answers.flatMap(({ representatives, power }) => representatives.map((one) => ({ one, power }))),

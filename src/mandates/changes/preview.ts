@@ -266,7 +266,9 @@ const companyImpact = async (
   const earlier = caseOf(old, at.toISOString(), idOf);
   // The engine may reject a partner's response as invalid input.
   const impact =
-    !served || parseInput(earlier).ok ? await analyse(caller, 'impact', { input, before: earlier }) : null;
+    !served || parseInput(earlier).ok
+      ? await analyse(caller, 'impact', { input, before: earlier, powers: served?.asked })
+      : null;
   const findings = await analyse(caller, 'lint', { input });
   const { nameOf, named } = namesOf([old, next], idOf);
   return {
