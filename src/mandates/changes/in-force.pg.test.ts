@@ -5,7 +5,13 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.t
 import { type StandInIssuer, startIssuer } from '../../../test/services/issuer.ts';
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
 import { register } from '../../entry/commands/access.ts';
+import { PartnerUnavailable } from '../../partners/partners.ts';
 import { register as registerMandates } from '../cli.ts';
+import { mandateOf, powersFor } from '../model/powers.ts';
+import type { Company } from '../model/schema.ts';
+import { civilRecordOf } from '../source/people.ts';
+import { responseOf } from '../source/responses.ts';
+import { previewRecords } from './preview.ts';
 
 let issuer: StandInIssuer;
 let desk: MandatesDesk;
@@ -126,5 +132,76 @@ describe('a change of an area', () => {
     if (!loosens) expect((await approve(change, await person('duda', 'CRD01'))).status).toBe(404);
     expect((await approve(change, await person('bia', 'JUR01'))).status).toBe(loosens ? 403 : 200);
     if (loosens) expect((await approve(change, await person('eva', 'JUR01', 'admin'))).status).toBe(200);
+  });
+});
+
+describe('the preview of a first record', () => {
+  const now = new Date();
+  const down = () => Promise.reject(new PartnerUnavailable('domains', 'timeout', 'no response'));
+  const preview = async (kind: string, content: object, partners: object) => {
+    const deps = { db: desk.db, partners: { ...desk.parts.partners, ...partners }, usesStored: () => true };
+    return (await previewRecords(deps, [{ kind, content, basedOn: 0 } as never], now))[0];
+  };
+  const [nuno] = newcomer.people;
+  const record = { ...newcomer, cnpj: cnpjNumber(10) };
+  const serving = (company: object, more: object = {}) => {
+    const content = { ...record, ...company } as Company;
+    const mandate = mandateOf({ content, version: 1 });
+    return {
+      powers: async ({ power }) =>
+        responseOf('powers', { ...powersFor(content, mandate, power), ...more }, now),
+    };
+  };
+  const [rule] = record.rules;
+  const guarantee = ['sign_guarantee'];
+
+  it.each<[string, object, (string | null)[]]>([
+    ['nothing', {}, []],
+    ['a suspension for one power', { people: [{ ...nuno, suspended: guarantee }] }, guarantee],
+    ['an excepted power', { rules: [{ ...rule, exceptPowers: guarantee }] }, [null]],
+    ['a ceiling', { people: [{ ...nuno, upTo: '100.00' }] }, [...guarantee, 'open_account']],
+    ['a required approval', { rules: [{ ...rule, needs: ['conselho'] }] }, [...guarantee, 'open_account']],
+  ])(
+    "shows the powers that are gained by dropping %s from the partner's mandate",
+    async (_, theirs, powers) => {
+      const keys = ['open_account', ...guarantee].map((key) => ({ key, name: key }));
+      const domains = async () => responseOf('domains', { powers: keys }, now);
+      const { gains, acts, isWhole } = await preview('companies', record, { ...serving(theirs), domains });
+      expect([gains, isWhole]).toEqual([powers.length > 0 ? ['Nuno Reis'] : [], true]);
+      expect(new Set(acts.map(({ power }) => power))).toEqual(new Set(powers));
+    },
+  );
+
+  it("is incomplete if the partner's mandate is invalid", async () => {
+    expect(await preview('companies', record, serving({}, { groups: [] }))).toMatchObject({ isWhole: false });
+  });
+
+  it("requires an outside approver if an area's partners are down", async () => {
+    const area = { id: 'NOVA1', name: 'Nova' };
+    expect(await preview('areas', area, { domains: down, parameters: down })).toMatchObject({
+      comparedWith: 'unavailable',
+      needsOutsideApprover: true,
+      isWhole: false,
+    });
+  });
+
+  it.each<[object, string[], string[]]>([
+    [{ deceased: true }, ['deceased'], ['Outra']],
+    [{ capacity: 'represented' }, ['capacity'], ['Outra']],
+    [{ maritalStatus: 'married', spouse: cpfNumber(12) }, ['married', 'separateProperty', 'spouse'], []],
+  ])("shows that a person's record replaces the partner's %j", async (theirs, changed, represents) => {
+    const own = { cpf: cpfNumber(11), name: 'Olga Reis' };
+    await desk.apply({ companies: [{ ...record, cnpj: cnpjNumber(11), people: [{ ...nuno, ...own }] }] });
+    const contact = {
+      document: own.cpf,
+      name: own.name,
+      email: null,
+      phone: null,
+      alive: !('deceased' in theirs),
+    };
+    const civilRecords = async () =>
+      responseOf('people', [civilRecordOf(contact, { ...own, ...theirs })], now);
+    const found = await preview('people', own, { civilRecords });
+    expect([found.parameters.map(({ name }) => name), found.represents]).toEqual([changed, represents]);
   });
 });

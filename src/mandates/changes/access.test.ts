@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import type { Principal } from '../../platform/http/auth.ts';
+import { parametersOf, withBuiltIn } from '../model/reference-data.ts';
+import { requireOutsider } from './access.ts';
+import { changedParameters } from './area-parameters.ts';
+
+/** An approver for all areas, who also has a reader's role in `area`. */
+const approver = (area: string): Principal => ({
+  clientId: 'portal',
+  subject: 'ana',
+  scopes: new Set(['mandates:approve', 'orders:read']),
+  areas: new Set(['*']),
+  clients: new Set(),
+  grants: [
+    { source: 'approvers', scopes: ['mandates:approve'], areas: ['*'] },
+    { source: 'readers', scopes: ['orders:read'], areas: [area] },
+  ],
+});
+
+it('any role in an area bars its holder from approving a change that loosens it', () => {
+  expect(() => requireOutsider(approver('JUR01'), ['JUR01'])).toThrow('loosens the area JUR01');
+  expect(() => requireOutsider(approver('CRD01'), ['JUR01'])).not.toThrow();
+});
+
+it.each([
+  ['100.00', '99.99', true],
+  ['100.00', undefined, true],
+  ['100.00', '100.01', false],
+  [undefined, '100.00', false],
+])("changing an area's minimum amount from %s to %s loosens it: %s", (before, after, loosens) => {
+  const catalog = withBuiltIn({ powers: [], platforms: [], signatureMethods: [] });
+  const area = (minAmount?: string) => parametersOf({ id: 'JUR01', name: 'Jurídico', minAmount }, catalog);
+  expect(changedParameters(area(before), area(after))).toMatchObject([{ name: 'minAmount', loosens }]);
+});

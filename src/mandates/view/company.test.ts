@@ -1,0 +1,72 @@
+import { expect, it } from 'vitest';
+import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import type { Company, Person } from '../model/schema.ts';
+import { overviewOf } from './company.ts';
+import { statesOf } from './ends.ts';
+import { doubtOf } from './reading.ts';
+
+const now = new Date('2026-06-15T12:00:00Z');
+const ana = { cpf: cpfNumber(1), name: 'Ana', role: 'diretor' };
+const company = (more: object): Company => ({
+  cnpj: cnpjNumber(1),
+  name: 'Aurora',
+  people: [ana],
+  rules: [{ power: '*', signers: [{ diretor: 1 }], needs: ['conselho'] }],
+  ...more,
+});
+const overview = (more: object) => overviewOf({ content: company(more), version: 1 }, new Map(), now, '');
+const [approval, refusal] = [{ fact: 'conselho' }, { fact: 'conselho', holds: false }];
+
+it.each<[string, object[], boolean]>([
+  ['an approval without dates', [approval], true],
+  ['an approval for today only', [{ ...approval, from: '2026-06-15', until: '2026-06-15' }], true],
+  ['an expired approval', [{ ...approval, until: '2026-06-14' }], false],
+  ['a future approval', [{ ...approval, from: '2026-06-16' }], false],
+  ['an approval of another fact', [{ fact: 'assembleia' }], false],
+  ['a refusal', [refusal], false],
+  ['an approval and a refusal', [approval, refusal], false],
+  ['an approval and an expired refusal', [approval, { ...refusal, until: '2026-06-14' }], true],
+  ['an approval and a refusal for one contract', [approval, { ...refusal, contract: 'C1' }], true],
+  ['an approval and a refusal for one power', [approval, { ...refusal, powers: ['open_account'] }], true],
+  ['an approval and a refusal of small amounts', [approval, { ...refusal, upTo: '1.00' }], true],
+  [
+    'an approval and a refusal of the same acts',
+    [approval, refusal].map((one) => ({ ...one, upTo: '1.00', powers: ['open_account'], contract: 'C1' })),
+    false,
+  ],
+])('whether a fact is on record with %s', async (_, approvals, isOnRecord) => {
+  expect((await overview({ approvals })).facts).toEqual([{ id: 'conselho', text: 'conselho', isOnRecord }]);
+});
+
+it('the end of an approval is a lapse, but no loss of quorum', async () => {
+  const approvals = [{ ...approval, until: '2026-06-30' }];
+  expect((await overview({ approvals, people: [{ ...ana, until: '2026-06-30' }] })).lapses).toMatchObject([
+    { kind: 'term', losesQuorum: true },
+    { kind: 'approval', name: 'conselho', losesQuorum: false },
+  ]);
+});
+
+it('nobody signs for a closed company', async () => {
+  expect(await overview({ active: false })).toMatchObject({ signing: [], mergedSigning: [], isWhole: true });
+});
+
+it.each([
+  ['stays', 'extended'],
+  ['unconfirmed', 'unconfirmed'],
+  [undefined, 'expired'],
+])('a past term with afterTerm %s is %s', (afterTerm, state) => {
+  const people = [{ ...ana, until: '2026-06-14', afterTerm }];
+  expect(statesOf(company({ people }), now).people).toMatchObject([{ state }]);
+});
+
+it.each<[Partial<Person>, string, boolean]>([
+  [{ born: '2008-06-15' }, '2026-06-15T02:59:59Z', true],
+  [{ born: '2008-06-15' }, '2026-06-15T03:00:00Z', false],
+  [{ born: '2010-06-15', emancipated: true }, '2026-06-15T02:59:59Z', true],
+  [{ born: '2010-06-15', emancipated: true }, '2026-06-15T03:00:00Z', false],
+  [{ born: '2008-02-29' }, '2026-03-01T02:59:59Z', true],
+  [{ born: '2008-02-29' }, '2026-03-01T03:00:00Z', false],
+  [{ born: '1970-01-01', capacity: 'assisted' }, '2026-06-15T03:00:00Z', true],
+])('the grants of a person with %j are uncertain at %s: %s', (record, at, isUncertain) => {
+  expect(doubtOf({ cpf: ana.cpf, name: ana.name, ...record }, new Date(at)) !== undefined).toBe(isUncertain);
+});
