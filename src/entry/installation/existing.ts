@@ -29,6 +29,8 @@ const creating = new Set([
   'pipeline plan',
   'pipeline run',
   'sandbox archived-orders',
+  'sandbox consorcio',
+  'sandbox customers',
   'sandbox sqlserver',
 ]);
 
