@@ -9,7 +9,7 @@ COPY portal/package.json portal/
 RUN npm ci --ignore-scripts
 COPY . .
 RUN npm run build
-RUN sh infra/image/prune.sh
+RUN sh infra/image/prune.sh && sh infra/image/forward.sh forwarding
 
 FROM ${NODE_IMAGE}
 # A bank's scanner finds what nobody needs: the package managers.
@@ -22,6 +22,7 @@ COPY --from=build /build/package.json ./
 COPY --from=build /build/node_modules node_modules
 COPY --from=build /build/bin bin
 COPY --from=build /build/dist dist
+COPY --from=build /build/forwarding .
 ENV NODE_ENV=production LASTRO_HOME=/var/lib/lastro LASTRO_HOST=0.0.0.0
 # With these, Fargate gives the folders to their owner here; everything else may be read-only.
 VOLUME ["/var/lib/lastro", "/tmp"]

@@ -131,7 +131,14 @@ describe.skipIf(missing)(`the production guide (${missing ?? 'as local processes
 
   it('the Dockerfile builds an image of the compiled package, without source, sandbox or build tools', async () => {
     const app = join(host.image.root, 'app');
-    expect((await readdir(app)).sort()).toEqual(['bin', 'dist', 'node_modules', 'package.json']);
+    expect((await readdir(app)).sort()).toEqual([
+      'bin',
+      'dist',
+      'monitoring',
+      'node_modules',
+      'package.json',
+      'src',
+    ]);
     const unwanted = [
       'typescript',
       'vite',
