@@ -193,7 +193,8 @@ export const openVerifier = (
       });
       const { isAccessToken }: Preset = presets[found.trusted.preset ?? 'generic'];
       // A session holds what the issuer returned as its access token. Dex gives that the claims of an ID token.
-      if (!session && !isAccessToken(payload)) throw refused('it is not an access token');
+      if (!session && !isAccessToken(payload, found.trusted.portalClientId))
+        throw refused('it is not an access token');
       checkAudience(payload, found.trusted);
       const rights = rightsOf(payload, found.trusted, session);
       if (!rights) throw refused('it has no client_id claim');

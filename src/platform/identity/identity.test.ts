@@ -285,6 +285,26 @@ it("accepts a session's access token that has the claims of an ID token, as Dex 
   await expect(principalOf(claims, { roles })).rejects.toThrow('not an access token');
 });
 
+describe('the preset dex', () => {
+  // Claims as in Dex's server/oauth2.go.
+  const token = { sub: 'CgR1c2Vy', at_hash: 'h', nonce: 'n', groups: ['reader'] };
+  const entry = { preset: 'dex', roles, audience: [aud, 'portal'] };
+
+  it.each<JWTPayload>([{ aud }, { aud: [aud, 'cli'], azp: 'cli' }, { aud: ['portal', 'cli'], azp: 'cli' }])(
+    "accepts another client's access token with %j",
+    async (claims) => {
+      expect(hasScope(await principalOf({ ...token, ...claims }, entry), 'orders:read')).toBe(true);
+    },
+  );
+
+  it.each<JWTPayload>([{ aud: 'portal' }, { aud: [aud, 'portal'], azp: 'portal' }, { aud, c_hash: 'h' }])(
+    'refuses a bearer token with %j',
+    async (claims) => {
+      await expect(principalOf({ ...token, ...claims }, entry)).rejects.toThrow('not an access token');
+    },
+  );
+});
+
 it.each<[object, JWTPayload]>([
   [{ preset: 'entra' }, { azp: app, oid: uuid, scp: 'read', nonce: 'n' }],
   [{ preset: 'okta', claims: { client: 'client_id' } }, { client_id: '0oa9' }],

@@ -24,7 +24,7 @@ export type Preset = {
   /** The claim that proves that a person signed in, if the token has it. */
   readonly personEvidence: (payload: JWTPayload) => string | undefined;
   /** Tells an access token from an ID token, which has the same audience if the portal and the API share a client. */
-  readonly isAccessToken: (payload: JWTPayload) => boolean;
+  readonly isAccessToken: (payload: JWTPayload, portalClientId: string | undefined) => boolean;
 };
 
 const standard: ClaimNames = {
@@ -97,6 +97,14 @@ export const presets = {
     claims: { ...standard, roles: ['cognito:groups'], names: ['username', 'email'] },
     personEvidence: firstPresent('username'),
     isAccessToken: ({ token_use }) => token_use === 'access',
+  },
+  dex: {
+    claims: standard,
+    personEvidence: firstPresent('auth_time', 'amr'),
+    // Dex's access tokens are ID tokens, except that they never have `c_hash`. The portal's are refused, because its ID
+    // token can be part of a sign-out URL. Dex names the client in `azp` only if there are several audiences.
+    isAccessToken: ({ c_hash, azp, aud }, portalClientId) =>
+      c_hash === undefined && ![azp ?? aud].flat().includes(portalClientId),
   },
 } as const satisfies Record<string, Preset>;
 
