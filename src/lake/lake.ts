@@ -132,6 +132,7 @@ export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
 export { configuredPolicies, type Policies, readPolicies } from './policies/policies.ts';
 export { reviewConfiguredPolicies } from './policies/review.ts';
+export { exposedByRollback } from './policies/rollback.ts';
 export { namedColumns, ownPolicy } from './policies/table-policy.ts';
 export { scan, scanPlan } from './scan.ts';
 export {

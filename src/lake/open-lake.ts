@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { Config } from '../platform/config.ts';
 import { openDatabaseClock } from '../platform/postgres/clock.ts';
+import { forbidRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import type { Store } from '../platform/store/store.ts';
 import { messageOf } from '../shared/errors.ts';
@@ -12,6 +13,8 @@ import { openCluster } from './cluster/open-cluster.ts';
 import type { Lake } from './iceberg/table.ts';
 import { listTables, openLake } from './iceberg/tables.ts';
 import { describeMachine, jobLimits } from './limits.ts';
+import { configuredPolicies } from './policies/policies.ts';
+import { isAnyProtected } from './policies/rollback.ts';
 
 export type ConfiguredLake = {
   readonly lake: Lake;
@@ -60,7 +63,16 @@ export const openConfiguredLake = async ({
   const mirror = glue && name === 'jdbc+glue' ? mirrorCatalog({ from: jdbc, to: glue }) : undefined;
   const cluster = await openCluster(config, { jdbc, mirror, openGlue: () => openGlue(config, store, false) });
   const limits = jobLimits(config, await describeMachine(config.LASTRO_HOME));
-  const lake: Lake = { ...openLake({ store, catalog, clock: time.now }), limits, cluster, recovery };
+  const lake: Lake = {
+    ...openLake({ store, catalog, clock: time.now }),
+    limits,
+    cluster,
+    recovery,
+    forbidRollback: async (sources) => {
+      if (!sources || (await isAnyProtected(lake, await configuredPolicies(config, pool), sources)))
+        await forbidRollback(pool);
+    },
+  };
   const publishHive = openHivePublisher(lake);
   const publishChanged = async (): Promise<void> => {
     await mirror

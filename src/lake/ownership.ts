@@ -92,6 +92,7 @@ export const declarePersonal = async (lake: Lake, table: Table, personal: Person
   const name = formatTableName(table.name);
   const wanted = Object.keys(personal).length > 0 ? JSON.stringify(personal) : undefined;
   if (table.metadata.properties[personalProperty] === wanted) return table;
+  if (wanted) await lake.forbidRollback?.();
   return setProperties(lake, name, { [personalProperty]: wanted ?? null });
 };
 

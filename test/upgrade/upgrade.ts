@@ -10,6 +10,7 @@ import { type Filled, fillHome } from './fill.ts';
 import { interruptUpgrade } from './interrupted.ts';
 import { differences, type Reads, readHome } from './read.ts';
 import { checkout, hasRelease, installRelease, type Version } from './releases.ts';
+import { rollBackRestrictions } from './restrictions.ts';
 import { upgradeUnfinishedWork } from './unfinished.ts';
 
 const { values: options, positionals } = parseArgs({
@@ -56,6 +57,8 @@ const upgradeHome = async (version: Version, folder: string): Promise<void> => {
   const kills = version === '0.1.0' ? `, killed ${await interruptUpgrade(current)} times` : '';
   compare(`upgrade from ${version}${kills}`, expected, await readWith(checkout, site, filled, expected));
   if (options.short) return;
+  // Running the new version on the old data must not store a restriction that forbids the rollback.
+  if (version !== '0.1.0') await release.text('schema', 'status');
 
   // Test the rollback procedure in docs/operations/upgrading.md.
   resetHome(site);
@@ -76,6 +79,7 @@ const scenarios: Record<
   '0.1.0': { version: '0.1.0', run: upgradeHome },
   '0.2.0': { version: '0.2.0', run: upgradeHome },
   '0.3.0': { version: '0.3.0', run: upgradeHome },
+  'restrictions-0.3.0': { version: '0.3.0', run: rollBackRestrictions },
   'unfinished-0.1.0': { version: '0.1.0', run: upgradeUnfinishedWork },
   'unfinished-0.2.0': { version: '0.2.0', run: upgradeUnfinishedWork },
   'unfinished-0.3.0': { version: '0.3.0', run: upgradeUnfinishedWork },

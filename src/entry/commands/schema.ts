@@ -27,7 +27,8 @@ of release 0.1.0. In those cases, run the upgrade first, with a role that owns t
 
 Examples:
   lastro schema status
-  lastro schema upgrade --grant-to lastro_desk`,
+  lastro schema upgrade --grant-to lastro_desk
+  lastro schema allow-rollback`,
     );
   schema
     .command('status')
@@ -43,6 +44,10 @@ Examples:
     .option('--no-copy', 'do not back up the embedded database first')
     .option(...jsonOption)
     .action((options: UpgradeOptions) => upgrade(context, options));
+  schema
+    .command('allow-rollback')
+    .description('let release 0.3.0 start again, or list the stored restrictions that it would ignore')
+    .action(() => allowRollback(context));
 };
 
 const status = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
@@ -54,6 +59,19 @@ const status = async (context: CliContext, { json }: { json?: boolean }): Promis
   await postgres.close();
   await writeOutput(context, json, found, table(found));
   if (found.some(({ state }) => state !== 'applied' && state !== 'newer')) process.exitCode = 1;
+};
+
+const allowRollback = async (context: CliContext): Promise<void> => {
+  const { prepareRollback } = await import('../rollback.ts');
+  const postgres = await openCommandPostgres(context.config(), context.stderr, undefined, {
+    mustExist: true,
+  });
+  try {
+    await prepareRollback(context.config(), postgres.pool);
+  } finally {
+    await postgres.close();
+  }
+  context.stdout.write('Release 0.3.0 can start, until this version stores another restriction.\n');
 };
 
 const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOptions): Promise<void> => {

@@ -32,6 +32,11 @@ export type Lake = {
    * once.
    */
   readonly recovery?: RecoveryWindow;
+  /**
+   * Keeps earlier releases from starting, before a table gets protection that they would ignore. With `sources`, it does
+   * so only if one of those tables has protection to inherit.
+   */
+  readonly forbidRollback?: (sources?: readonly string[]) => Promise<void>;
 };
 
 /** A table as it was when it was loaded. Immutable: load again to see later commits. */

@@ -71,6 +71,9 @@ export const buildModel = async (
     columns: result.columns.map(({ name }) => name),
     sources: (await sourceTables(deps, model)) ?? model.reads,
   });
+  // The first build of an earlier release's model only records its lineage.
+  const isNew = !found || (model.isRedefined && lineageProperty in found.metadata.properties);
+  if (isNew && model.declassify === undefined) await deps.lake.forbidRollback?.(lineage.tables);
   if (
     found &&
     schema.length === 0 &&

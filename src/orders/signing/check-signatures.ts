@@ -1,4 +1,5 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { forbidRollback } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { type Decisions, toVersion2 } from '../../quorum/quorum.ts';
@@ -307,4 +308,6 @@ export const storeCheck = async (
       signatures.map(({ name }) => name),
     ],
   );
+  // Release 0.3.0 would judge these signatures again by the order's decision alone.
+  if (state !== 'signed' && rejections.some((reason) => reason !== null)) await forbidRollback(tx);
 };

@@ -11,7 +11,7 @@ export const schemaOfTables = async (db: Db): Promise<string> => {
 };
 
 /** The SECURITY DEFINER functions that migrations create with `search_path = public`. */
-const definerFunctions = ['travar_ordem', 'aplicar_epoca', 'journal_row'];
+const definerFunctions = ['travar_ordem', 'aplicar_epoca', 'journal_row', 'forbid_rollback'];
 
 /** Points those functions at the schema of the tables, if that is not `public`. Applied migrations cannot be edited. */
 export const bindFunctionsToSchema = async (db: Db): Promise<void> => {

@@ -1,0 +1,160 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../test/services/mandates.ts';
+import { withLakeDeps } from '../lake/erasure/people.ts';
+import { commit, declarePersonal, ensureTable, openConfiguredLake } from '../lake/lake.ts';
+import { buildModel } from '../lake/sql-models/build.ts';
+import { parseConfig } from '../platform/config.ts';
+import { migrate, readMigrations } from '../platform/postgres/migrations.ts';
+import { transaction } from '../platform/postgres/pool.ts';
+import { allowRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
+import { prepareRollback } from './rollback.ts';
+
+let desk: MandatesDesk;
+beforeAll(async () => {
+  desk = await openMandatesDesk();
+});
+afterAll(() => desk.close());
+beforeEach(() => transaction(desk.db, allowRollback));
+
+/** The migrator is unchanged since 0.3.0. `npm run test:upgrade` runs the release itself. */
+const migrationsOfRelease = (await readMigrations()).slice(0, 34);
+const releaseStarts = (): Promise<boolean> =>
+  migrate(desk.db, migrationsOfRelease).then(
+    () => true,
+    (error: Error) => {
+      expect(error.message).toContain('run `lastro schema allow-rollback`');
+      return false;
+    },
+  );
+
+const configOf = (env: Record<string, string> = {}) => parseConfig({ LASTRO_HOME: desk.home, ...env });
+const prepare = (env?: Record<string, string>) => prepareRollback(configOf(env), desk.db);
+
+const company = (n: number, rita: object = {}, more: object = {}) => ({
+  cnpj: cnpjNumber(n),
+  name: 'Aurora',
+  people: [
+    { cpf: cpfNumber(1), name: 'Helena', role: 'diretor' },
+    { cpf: cpfNumber(2), name: 'Rita', role: 'diretor', ...rita },
+  ],
+  rules: [{ power: '*', signers: [{ diretor: 2 }] }],
+  ...more,
+});
+
+const revokedAt = '2026-01-05T10:00:00-03:00';
+const citing = (term: object) => ({
+  companies: [company(1, { instrument: 'p' }, { instruments: [{ id: 'p', kind: 'procuracao', ...term }] })],
+});
+
+const post = async (path: string, body: object) =>
+  desk.call('POST', `/v1/orders/${path}`, { as: await desk.own(), body });
+const sign = (orderKey: string, n: number) =>
+  post(`${orderKey}/signatures`, {
+    signatures: [{ document: cpfNumber(n), signedAt: new Date().toISOString() }],
+  });
+
+it('release 0.3.0 starts after ordinary work', async () => {
+  await desk.apply(citing({}));
+  await desk.apply({ areas: [{ id: 'JUR02', name: 'Garantias', guarantorPower: 'sign_credit_contract' }] });
+  const { orderKey } = await desk.orderFor(cnpjNumber(1));
+  await sign(orderKey, 1);
+  expect((await sign(orderKey, 2)).body.signingState).toBe('signed');
+  expect(await releaseStarts()).toBe(true);
+});
+
+describe('release 0.3.0 refuses to start', () => {
+  const power = { key: 'assinar_swap', name: 'Swap' };
+
+  it.each([
+    ['a revoked grant', { companies: [company(1, { revokedAt })] }],
+    ['a revoked instrument', citing({ revokedAt })],
+    ["an instrument's last day", citing({ until: '2099-01-01' })],
+    ["an instrument's first day", citing({ from: '2020-01-01' })],
+    ['a power that needs an amount', { powers: [{ ...power, hasAmount: true }] }],
+  ])('while a mandate has %s', async (_, records) => {
+    await desk.apply(records);
+    expect(await releaseStarts()).toBe(false);
+    await expect(prepare()).rejects.toThrow('Mandates with revokedAt');
+    expect(await releaseStarts()).toBe(false);
+    expect(await migrate(desk.db)).toEqual([]);
+
+    await desk.apply({ companies: [company(1)], powers: [power] });
+    await prepare();
+    expect(await releaseStarts()).toBe(true);
+  });
+
+  it('while a revocation awaits approval', async () => {
+    const as = await desk.token('*', 'mandates:read mandates:write');
+    const body = { records: { companies: [company(1, { revokedAt })] }, reason: 'Revogação.' };
+    const { body: change } = await desk.call<{ id: string }>('POST', '/v1/mandates/changes', { as, body });
+    expect(await releaseStarts()).toBe(false);
+    await expect(prepare()).rejects.toThrow(change.id);
+    await desk.db.query("UPDATE alteracoes_mandato SET situacao = 'rejected'");
+  });
+
+  it.each([
+    [
+      2,
+      'is on hold',
+      async (key: string) => {
+        await desk.apply({ companies: [company(2, { suspended: true })] });
+        await post(`${key}/revalidate?hold=true`, {});
+      },
+    ],
+    [3, 'has a signature that does not count', (key: string) => sign(key, 9)],
+  ])('while order %i %s', async (n, _, restrict) => {
+    await desk.apply({ companies: [company(n)] });
+    const { orderKey } = await desk.orderFor(cnpjNumber(n));
+    await restrict(orderKey);
+    expect(await releaseStarts()).toBe(false);
+    await expect(prepare()).rejects.toThrow(`does not count: ${orderKey}`);
+    await post(`${orderKey}/withdraw`, { reason: 'Desistência.' });
+    await prepare();
+  });
+
+  it.each([
+    ['unconfirmed_mandates', `'companies', '${cnpjNumber(8)}', 'h', now()`, cnpjNumber(8)],
+    ['lost_limit_uses', "'ord_lost', 'c', 'p', 'sign', 'bankline', NULL, 1, now()", 'ord_lost'],
+  ])('while a restore has left a row in %s', async (table, values, name) => {
+    await desk.db.query(`INSERT INTO ${table} VALUES (${values})`);
+    expect(await releaseStarts()).toBe(false);
+    await expect(prepare()).rejects.toThrow(name);
+    await desk.db.query(`DELETE FROM ${table}`);
+  });
+
+  it('while an open table has declared or inherited masks', async () => {
+    const [config, pool] = [configOf(), desk.db];
+    const { lake, close } = await openConfiguredLake({ config, pool });
+    await using _ = { [Symbol.asyncDispose]: close };
+    const columns = ['id', 'cpf'].map((name) => ({ name, type: 'string' as const }));
+    const source = await ensureTable(lake, 'gold.pessoas', { columns, readers: 'lake' });
+    const build = (table: string) =>
+      withLakeDeps({ config, pool, lake }, async (deps) => {
+        const sql = 'SELECT id, cpf FROM gold.pessoas';
+        const model = { table, label: table, owner: 'pipelines', sql, hash: sql, reads: ['gold.pessoas'] };
+        const { changes } = await buildModel(deps, { ...model, readers: 'lake', key: ['id'] }, null);
+        await commit(deps, { fence: 'none' }, changes);
+      });
+    await build('gold.antes');
+    expect(await releaseStarts()).toBe(true);
+
+    await declarePersonal(lake, source, { cpf: 'masked' });
+    expect(await releaseStarts()).toBe(false);
+    await transaction(pool, allowRollback);
+    await build('gold.depois');
+    expect(await releaseStarts()).toBe(false);
+    await expect(prepare()).rejects.toThrow(/gold\.depois, gold\.pessoas/);
+
+    const tables = {
+      '*': { about: 'Others', readers: 'admin' },
+      'gold.pessoas': { about: 'People', readers: 'lake', personal: { cpf: 'masked' } },
+    };
+    const file = join(desk.home, 'policies.json');
+    await writeFile(file, JSON.stringify({ purposes: {}, tables }));
+    await prepare({ LAKE_POLICIES: file });
+    expect(await releaseStarts()).toBe(true);
+  });
+});

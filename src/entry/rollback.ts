@@ -1,0 +1,92 @@
+import type { Pool } from 'pg';
+import { configuredPolicies, exposedByRollback, openConfiguredLake } from '../lake/lake.ts';
+import { ExpectedError } from '../platform/cli/errors.ts';
+import { localUser } from '../platform/cli/local-user.ts';
+import type { Config } from '../platform/config.ts';
+import { transaction } from '../platform/postgres/pool.ts';
+import { allowRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
+import { recordAudit } from '../platform/security/audit.ts';
+
+const openOrders = `SELECT envelope_id AS name FROM envelopes e
+  WHERE status_envelope = 'concluido' AND desfecho_assinatura IS NULL`;
+
+/** The restrictions in the database that release 0.3.0 would ignore. Each query names those that still apply. */
+const restrictions = [
+  {
+    what: 'Mandates with revokedAt, hasAmount or the term of an instrument',
+    advice: 'Give the entries that it ends their own from and until, or remove them; then remove the field',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE has_new_restriction(conteudo)`,
+  },
+  {
+    what: 'Pending changes with such fields',
+    advice: 'Approve or reject them',
+    sql: `SELECT alteracao_id AS name FROM alteracoes_mandato
+      WHERE situacao = 'pending' AND has_new_restriction(registros)`,
+  },
+  {
+    what: 'Open orders that are on hold or have a signature that does not count',
+    advice: 'Complete or withdraw them',
+    sql: `${openOrders} AND (suspensao IS NOT NULL
+      OR EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND motivo_recusa IS NOT NULL))`,
+  },
+  {
+    what: 'Open orders that a mandate change may not have reached',
+    advice: 'Let a worker of this version run',
+    sql: `${openOrders} AND (EXISTS (SELECT FROM mudancas_a_propagar)
+      OR EXISTS (SELECT FROM reconferencias r WHERE r.envelope_id = e.envelope_id AND mudou))`,
+  },
+  {
+    what: 'Unconfirmed mandates',
+    advice: 'See `lastro mandates unconfirmed`',
+    sql: "SELECT CASE tipo WHEN 'people' THEN 'a person' ELSE chave END AS name FROM unconfirmed_mandates",
+  },
+  {
+    what: 'Orders that a restore lost, and that count against a limit per period',
+    advice: 'See `lastro database release-limits`',
+    sql: "SELECT DISTINCT envelope_id AS name FROM lost_limit_uses WHERE em > now() - interval '1 year'",
+  },
+];
+
+const maxNamed = 20;
+
+const describe = ({ what, advice }: { what: string; advice: string }, names: readonly string[]): string[] => {
+  const more = names.length > maxNamed ? ' and more' : '';
+  return names.length > 0 ? [`- ${what}: ${names.slice(0, maxNamed).join(', ')}${more}. ${advice}.`] : [];
+};
+
+const describeExposedTables = async (config: Config, pool: Pool): Promise<string[]> => {
+  const { lake, close } = await openConfiguredLake({ config, pool });
+  try {
+    const what = 'Tables with declared or inherited masks or row filters';
+    const advice = 'In LAKE_POLICIES, list those or set "readers": "admin"';
+    return describe({ what, advice }, await exposedByRollback(lake, await configuredPolicies(config, pool)));
+  } finally {
+    await close();
+  }
+};
+
+/**
+ * Lets release 0.3.0 start on the database again.
+ * @throws ExpectedError that lists the stored restrictions that it would ignore
+ */
+export const prepareRollback = async (config: Config, pool: Pool): Promise<void> => {
+  const found = await describeExposedTables(config, pool);
+  await transaction(pool, async (tx) => {
+    await allowRollback(tx);
+    for (const restriction of restrictions) {
+      const { rows } = await tx.query<{ name: string }>(
+        `${restriction.sql} ORDER BY 1 LIMIT ${maxNamed + 1}`,
+      );
+      const names = rows.map(({ name }) => name);
+      found.push(...describe(restriction, names));
+    }
+    if (found.length > 0)
+      throw new ExpectedError(
+        `release 0.3.0 would ignore these restrictions, so nothing was changed:\n${found.join('\n')}`,
+        1,
+      );
+    const by = `local:${localUser()}`;
+    await recordAudit(tx, { at: new Date(), by, action: 'schema.allow-rollback', resource: '0.3.0' });
+  });
+};

@@ -1,0 +1,43 @@
+import { declaredReaders } from '../iceberg/governance.ts';
+import type { Lake } from '../iceberg/table.ts';
+import { findTable } from '../iceberg/tables.ts';
+import { type GovernedTable, governedTables, policyOfTable } from './decide.ts';
+import { entriesOf, type Policies } from './policies.ts';
+import { hasMasks, ownPolicy } from './table-policy.ts';
+
+/** Whether a model that reads these tables may inherit a mask or a row filter. */
+export const isAnyProtected = async (
+  lake: Lake,
+  policies: Policies,
+  names: readonly string[],
+): Promise<boolean> => {
+  for (const name of names) {
+    const table = await findTable(lake, name);
+    const policy = table && (await policyOfTable(lake, policies, table));
+    if (policy && (hasMasks(policy) || policy.area !== undefined || policy.closed !== undefined)) return true;
+  }
+  return false;
+};
+
+/** Release 0.3.0 applies only a table's most specific entry, and reads one without `readers` as open. */
+const isExposed = (policies: Policies, { name, table, policy }: GovernedTable): boolean => {
+  const { properties } = table.metadata;
+  const [entryName, entry] = entriesOf(policies, name)[0] ?? [];
+  const isForAdministrators = policies.builtIn
+    ? entry?.readers === 'admin' || (entryName !== name && declaredReaders(properties) === 'admin')
+    : ownPolicy(policies, name, properties).readers === 'admin';
+  if (isForAdministrators) return false;
+  const listed = new Map(
+    Object.entries(entry?.personal ?? {}).map(([column, shown]) => [column.toLowerCase(), shown]),
+  );
+  const losesMask = [...policy.personal].some(
+    ([column, { shown }]) => shown !== 'clear' && listed.get(column) !== shown,
+  );
+  return losesMask || policy.area !== entry?.area || policy.closed !== undefined;
+};
+
+/** The tables that release 0.3.0 would show to others than administrators without their masks or row filter. */
+export const exposedByRollback = async (lake: Lake, policies: Policies): Promise<string[]> =>
+  (await governedTables(lake, policies, 'all'))
+    .filter((table) => isExposed(policies, table))
+    .map(({ name }) => name);
