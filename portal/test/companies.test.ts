@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { companySchema } from '../../src/mandates/model/schema.ts';
-import { itemWords } from '../src/pages/companies/mandate-words.ts';
+import { itemWords } from '../src/pages/companies/words/entries.ts';
 import { fullCompany } from './sample-companies.ts';
 
 it.each(['instruments', 'people', 'rules', 'approvals'] as const)(

@@ -18,6 +18,7 @@ import {
   withRow,
 } from '../src/pages/companies/editor/company-form.ts';
 import {
+  appointmentOf,
   endedWith,
   replaced,
   revoked,
@@ -237,22 +238,24 @@ describe('revoking and replacing representatives and instruments', () => {
   it.each([
     ['2026-05-10', '2026-05-10T17:00:00.000Z'],
     ['2026-06-01', '2026-06-01T00:00:00-03:00'],
-  ])('a successor who starts on %s inherits the office, but not the contact details', (from, at) => {
-    const office = successorOf(viewOf(record), 1, '2026-05-10');
-    const successor = { ...office, cpf: caio, name: 'Caio', from } as MandateRepresentative;
-    expect(replaced(record, 1, { successor, now: new Date('2026-05-10T17:00:00Z') }).people).toEqual([
-      ...(revoked(record, { list: 'people', index: 1 }, at).people ?? []),
-      {
-        cpf: caio,
-        name: 'Caio',
-        role: 'procurador',
-        from,
-        until: '2029-12-31',
-        upTo: '5.00',
-        instrument: 'p',
-      },
-    ]);
-  });
+  ])(
+    'a successor who starts on %s inherits the office, but not the contact details or the instrument',
+    (from, at) => {
+      const office = successorOf(viewOf(record), 1, '2026-05-10');
+      const successor = { ...office, cpf: caio, name: 'Caio', from } as MandateRepresentative;
+      expect(replaced(record, 1, { successor, now: new Date('2026-05-10T17:00:00Z') }).people).toEqual([
+        ...(revoked(record, { list: 'people', index: 1 }, at).people ?? []),
+        {
+          cpf: caio,
+          name: 'Caio',
+          role: 'procurador',
+          from,
+          until: '2029-12-31',
+          upTo: '5.00',
+        },
+      ]);
+    },
+  );
 
   const withAna = (change: Partial<MandateRepresentative>): MandateCompany => ({
     ...record,
@@ -266,12 +269,18 @@ describe('revoking and replacing representatives and instruments', () => {
     expect(people?.[1]?.revokedAt).toBe(revokedAt);
   });
 
-  it("a successor inherits the office's excluded acts, but not a personal suspension or an expired instrument", () => {
+  it("a successor inherits the office's excluded acts, but not a personal suspension", () => {
     const offered = (company: MandateCompany) => successorOf(viewOf(company), 1, '2026-05-10');
     expect(offered(withAna({ suspended: ['sign_guarantee'] })).suspended).toEqual(['sign_guarantee']);
     expect(offered(withAna({ suspended: true })).suspended).toBeUndefined();
-    const instruments = record.instruments?.map((one) => ({ ...one, until: '2026-04-30' }));
-    expect(offered({ ...record, instruments }).instrument).toBeUndefined();
+  });
+
+  it.each([
+    ['p', { kind: 'procuracao' }],
+    ['s', { kind: 'substabelecimento', delegatedFrom: 'p' }],
+    [undefined, { kind: 'ata' }],
+  ])('the successor of a person under instrument %s is offered a new one: %j', (instrument, offered) => {
+    expect(appointmentOf(withAna({ instrument }), 1)).toEqual(offered);
   });
 
   it("does not give a removed instrument's identifier to a new one", () => {

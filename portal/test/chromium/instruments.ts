@@ -102,7 +102,10 @@ export const instrumentTests = (): void => {
     await button('Substituir Helena Prado (gerente geral)').click();
     await dialog().getByLabel('Nome', { exact: true }).fill('Rita Sales');
     await dialog().getByLabel('CPF').fill(cpfNumber(438));
-    await dialog().getByRole('switch', { name: 'A nomeação consta de um novo instrumento' }).click();
+    const isNew = dialog().getByRole('switch', { name: 'A nomeação consta de um novo instrumento' });
+    await isNew.click();
+    expect(await dialog().getByLabel('Instrumento em que consta').inputValue()).toBe('');
+    await isNew.click();
     await dialog().getByLabel('Data do documento').fill('05/03/2025');
     await dialog().locator('input[type=file]').first().setInputFiles(pdf('ata.pdf'));
     await dialog().getByRole('option', { name: 'ata.pdf', selected: true }).waitFor({ state: 'attached' });

@@ -1,5 +1,6 @@
 import { useApiQuery } from '../../parts/api-query.ts';
-import { type Names, templateNames } from './mandate-words.ts';
+import type { Names } from './words/phrases.ts';
+import { templateNames } from './words/rules.ts';
 
 /** Returns the wording of the standard clause templates, which `ruleWords` uses to describe rules. */
 export const useClauseNames = (): Names =>

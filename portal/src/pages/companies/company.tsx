@@ -19,10 +19,12 @@ import { useClauseNames } from './clause-names.ts';
 import { AfterLapse, EntryLines } from './entry-state.tsx';
 import { Instruments } from './instruments.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
-import { lapseWords, namesWith, ruleWords } from './mandate-words.ts';
 import { Approvals, missingOf, Representatives } from './record-sections.tsx';
 import { SigningTable } from './signing-table.tsx';
 import { asStored, ReadingField, readingOf, readings, StatementButton } from './statement.tsx';
+import { lapseWords } from './words/findings.ts';
+import { namesWith } from './words/phrases.ts';
+import { ruleWords } from './words/rules.ts';
 import './companies.css';
 
 const route = getRouteApi('/empresas/$cnpj');

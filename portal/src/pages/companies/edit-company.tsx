@@ -32,7 +32,8 @@ import { InstrumentBoxes } from './editor/instrument-boxes.tsx';
 import { useOffered } from './editor/offered.ts';
 import { MoreFields, RowFields } from './editor/row-box.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
-import { namesWith, templateNames } from './mandate-words.ts';
+import { namesWith } from './words/phrases.ts';
+import { templateNames } from './words/rules.ts';
 import './companies.css';
 
 /** Proposes a new company, or a change to a stored one. */

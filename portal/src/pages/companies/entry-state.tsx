@@ -2,7 +2,7 @@ import type { MandateEntryState } from '../../../../src/client/openapi.ts';
 import { day, time } from '../../format.ts';
 import { StateWord } from '../../parts/state.tsx';
 import { upperFirst } from '../../words/words.ts';
-import { termWords } from './mandate-words.ts';
+import { termWords } from './words/phrases.ts';
 
 const stateWords = {
   not_started: { tone: 'off', word: 'Ainda não começou' },

@@ -4,7 +4,7 @@ import { Table } from '../../parts/table.tsx';
 import { EntryActions } from './editor/actions.tsx';
 import { EntryTerm } from './entry-state.tsx';
 import { documentAddress } from './links.tsx';
-import { instrumentName } from './mandate-words.ts';
+import { instrumentName } from './words/phrases.ts';
 
 /** The company's instruments, each with its file, term and the people whom it names. */
 export const Instruments = ({ view }: { view: CompanyMandate }) => {

@@ -4,7 +4,7 @@ import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
-import { type Names, reais } from './mandate-words.ts';
+import { type Names, reais } from './words/phrases.ts';
 
 const parameterNames: Names = {
   name: 'Nome',

@@ -7,17 +7,12 @@ import { StateWord, Verdict } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { RecordDifferences } from '../records/differences.tsx';
 import { useClauseNames } from './clause-names.ts';
-import {
-  actWords,
-  allButWords,
-  amountWords,
-  findingWords,
-  itemWords,
-  type Names,
-  withoutRepeats,
-} from './mandate-words.ts';
 import { Parameters } from './parameters.tsx';
 import { Combinations } from './signing-table.tsx';
+import { actWords, allButWords, amountWords, withoutRepeats } from './words/acts.ts';
+import { itemWords } from './words/entries.ts';
+import { findingWords } from './words/findings.ts';
+import type { Names } from './words/phrases.ts';
 
 const and = new Intl.ListFormat('pt-BR');
 

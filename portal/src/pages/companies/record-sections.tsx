@@ -10,7 +10,8 @@ import { useDesk } from '../../session/session.tsx';
 import { upperFirst } from '../../words/words.ts';
 import { EntryActions } from './editor/actions.tsx';
 import { EntryLines, EntryTerm } from './entry-state.tsx';
-import { approvalWords, limitWords, type Names } from './mandate-words.ts';
+import { approvalWords, limitWords } from './words/entries.ts';
+import type { Names } from './words/phrases.ts';
 
 type Props = { view: CompanyMandate; names: Names };
 

@@ -2,7 +2,7 @@ import type { Query, ResponseOf } from '../../api/client.ts';
 import { type Option, SelectField } from '../../parts/field.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { violationWords } from '../../words/violations.ts';
-import type { Names } from './mandate-words.ts';
+import type { Names } from './words/phrases.ts';
 
 export type Sheet = ResponseOf<'POST /v1/mandates/sheets'>;
 type Question = Sheet['questions'][number];

@@ -2,7 +2,8 @@ import type { MergedSigningRow } from '../../../../src/client/openapi.ts';
 import { count } from '../../format.ts';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
-import { actWords, amountWords, combinationWords, type Names } from './mandate-words.ts';
+import { actWords, amountWords, combinationWords } from './words/acts.ts';
+import type { Names } from './words/phrases.ts';
 
 const shown = 8;
 

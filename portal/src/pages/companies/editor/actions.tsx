@@ -17,13 +17,15 @@ import { Notice } from '../../../parts/notice.tsx';
 import { useDesk } from '../../../session/session.tsx';
 import { useClauseNames } from '../clause-names.ts';
 import { useIsClient } from '../links.tsx';
-import { approvalWords, instrumentName, namesWith, ruleWords } from '../mandate-words.ts';
+import { approvalWords } from '../words/entries.ts';
+import { instrumentName, namesWith } from '../words/phrases.ts';
+import { ruleWords } from '../words/rules.ts';
 import { choicesOf, freeInstrumentId, recordPointer, shownViolations } from './company-form.ts';
 import { DocumentField, EditingContext } from './controls.tsx';
 import { DraftImpact, useDraftView } from './draft-signing.tsx';
 import { instrumentFields, personFields } from './entry-fields.ts';
 import { useOffered } from './offered.ts';
-import { endedWith, replaced, revoked, successorOf, type Target } from './revocation.ts';
+import { appointmentOf, endedWith, replaced, revoked, successorOf, type Target } from './revocation.ts';
 import { MoreFields, RowFields } from './row-box.tsx';
 import { itemOf, newRow, openRow, withValue } from './rows.ts';
 
@@ -94,7 +96,7 @@ const successorFields = personFields
   .filter(({ name }) => name !== 'revokedAt')
   .map((field) => {
     if (field.name === 'from') return { ...field, label: 'Assume em', required: true };
-    return field.name === 'instrument' ? { ...field, isImplied: false } : field;
+    return field.name === 'instrument' ? { ...field, isImplied: false, isRare: false } : field;
   });
 
 const Replace = (props: DialogProps) => {
@@ -106,9 +108,12 @@ const Replace = (props: DialogProps) => {
   const [person, setPerson] = useState(() =>
     withValue({ ...openRow(successorFields, offered), stored: undefined }, 'name', ''),
   );
-  const [isNew, setNew] = useState(offered.instrument !== people[index]?.instrument);
+  const [isNew, setNew] = useState(people[index]?.instrument !== undefined);
   const [source, setSource] = useState(() =>
-    newRow(instrumentFields, 1, { id: freeInstrumentId(instruments.map(({ id }) => id)), kind: 'ata' }),
+    newRow(instrumentFields, 1, {
+      id: freeInstrumentId(instruments.map(({ id }) => id)),
+      ...appointmentOf(record, index),
+    }),
   );
   const fields = successorFields.filter(({ name }) => !isNew || name !== 'instrument');
   const own = { fields, row: person, place: `${recordPointer}/people/${people.length}`, onChange: setPerson };

@@ -3,7 +3,8 @@ import type { Violation } from '../../../api/problem.ts';
 import { plainDocument } from '../../../format.ts';
 import type { Option } from '../../../parts/field.tsx';
 import { nextId } from '../../../parts/next-id.ts';
-import { instrumentName, longForm } from '../mandate-words.ts';
+import { instrumentName } from '../words/phrases.ts';
+import { longForm } from '../words/rules.ts';
 import { approvalFields, fact, instrumentFields, personFields, rare } from './entry-fields.ts';
 import {
   type Choices,

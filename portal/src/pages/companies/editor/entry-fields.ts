@@ -1,5 +1,6 @@
 import { isoDay, plainDocument } from '../../../format.ts';
-import { instrumentKinds, periods } from '../mandate-words.ts';
+import { periods } from '../words/entries.ts';
+import { instrumentKinds } from '../words/phrases.ts';
 import { type Field, type Item, optionsOf, type Row, textIn, type Values } from './rows.ts';
 
 /** The fields of instruments, representatives and approvals. */

@@ -4,7 +4,8 @@ import type { MandateCompany } from '../../../../../src/client/openapi.ts';
 import { AddButton } from '../../../parts/buttons.tsx';
 import { Violations } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
-import { instrumentKinds, itemWords, type Names } from '../mandate-words.ts';
+import { itemWords } from '../words/entries.ts';
+import { instrumentKinds, type Names } from '../words/phrases.ts';
 import {
   addEntry,
   addInstrument,

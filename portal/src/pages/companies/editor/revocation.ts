@@ -36,14 +36,12 @@ export const endedWith = ({ record, states }: View, target: Target, after: State
 };
 
 /**
- * Returns the defaults for a successor: the predecessor's role, end of term and restrictions. An expired or
- * revoked instrument is left out, because a grant under it would never be in force.
+ * Returns the defaults for a successor: the predecessor's role, end of term and restrictions. The instrument
+ * is left out, because it names the predecessor.
  */
 export const successorOf = ({ record, states }: View, index: number, today: string) => {
   const entry: Partial<MandateRepresentative> = record.people?.[index] ?? {};
   const { role, upTo, limits, reservations, weight, delegatedBy, afterTerm, afterTermUntil } = entry;
-  const cited = states.instruments[record.instruments?.findIndex(({ id }) => id === entry.instrument) ?? -1];
-  const instrument = cited?.state === 'expired' || cited?.state === 'revoked' ? undefined : entry.instrument;
   // The successor inherits a suspension from specific acts, which restricts the office, but not a full
   // suspension, which is personal.
   const suspended = Array.isArray(entry.suspended) ? entry.suspended : undefined;
@@ -60,8 +58,20 @@ export const successorOf = ({ record, states }: View, index: number, today: stri
     reservations,
     weight,
     delegatedBy,
-    instrument,
   };
+};
+
+/**
+ * Returns the defaults for the instrument that appoints a successor: another grant of the same kind and origin
+ * for an attorney, and minutes for anyone else.
+ */
+export const appointmentOf = (
+  { people, instruments }: MandateCompany,
+  index: number,
+): Pick<MandateInstrument, 'kind' | 'delegatedFrom'> => {
+  const { kind, delegatedFrom } = instruments?.find(({ id }) => id === people?.[index]?.instrument) ?? {};
+  if (kind !== 'procuracao' && kind !== 'substabelecimento') return { kind: 'ata' };
+  return { kind, ...(delegatedFrom && { delegatedFrom }) };
 };
 
 /**

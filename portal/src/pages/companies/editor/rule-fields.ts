@@ -1,5 +1,5 @@
 import type { MandateTemplate } from '../../../../../src/client/openapi.ts';
-import { longForm, parameterLabel } from '../mandate-words.ts';
+import { longForm, parameterLabel } from '../words/rules.ts';
 import {
   channels,
   clause,

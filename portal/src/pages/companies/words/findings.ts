@@ -1,0 +1,53 @@
+// Describes what needs attention in a mandate: lapses, and the findings of its check.
+
+import type { CompanyMandate } from '../../../../../src/client/openapi.ts';
+import { upperFirst } from '../../../words/words.ts';
+import type { Names } from './phrases.ts';
+
+export const lapseWords = ({ kind, name, role }: CompanyMandate['lapses'][number]): string =>
+  ({ term: `Mandato de ${name} (${role})`, rule: `Regra ${name}`, approval: upperFirst(name) })[kind];
+
+const findings: Names = {
+  band_gap: 'Há uma faixa de valor que nenhuma regra cobre.',
+  band_open_top: 'Nenhuma regra cobre os valores mais altos.',
+  empty_group: 'Uma regra pede um cargo que ninguém ocupa.',
+  group_too_small: 'Uma regra pede mais pessoas do que há no cargo.',
+  unsatisfiable_rule: 'Ninguém consegue cumprir esta regra.',
+  unsatisfiable_alternative: 'Ninguém consegue cumprir uma das alternativas desta regra.',
+  nobody_eligible: 'Todas as pessoas que poderiam assinar têm impedimento.',
+  mandatory_fills_place: 'Uma pessoa obrigatória também conta no cargo exigido.',
+  redundant_alternative: 'Uma alternativa desta regra não acrescenta nada.',
+  unread_rule: 'Um revisor precisa ler esta regra.',
+  clause_binds: 'Esta regra manda as ordens para revisão, mesmo as que outra regra permite.',
+  needs_binds:
+    'Outra regra admite os mesmos signatários sem esta aprovação. Ela passa a ser exigida de todos, nos atos que as duas regras cobrem.',
+  role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
+  delegation_undated: 'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo.',
+  delegation_unlinked:
+    'Falta “Substabelecido por”. Sem isso, os limites e a revogação de quem substabelece não valem para esta pessoa.',
+  capital_incomplete: 'Parte do capital está sem titular vigente, e continua contando para a maioria.',
+  unread_restriction: 'Esta proibição manda as ordens para revisão.',
+  rule_ended: 'Esta regra já venceu.',
+  quorum_ends: 'Nos próximos 90 dias, algum ato fica sem quórum.',
+  membership_ends: 'Este mandato vence nos próximos 90 dias.',
+  rule_ends: 'Esta regra vence nos próximos 90 dias.',
+  reservation_ends: 'Um prazo desta pessoa vence nos próximos 90 dias.',
+  replaces_source: 'Este cadastro substitui, em todas as áreas, os dados do sistema parceiro ou da matriz.',
+  source_unavailable:
+    'Este cadastro substitui os dados do sistema parceiro, que não respondeu para a comparação.',
+  not_in_force: 'As ordens consultam o sistema parceiro e não vão ler este cadastro.',
+  not_fully_checked: 'As regras são extensas demais para uma conferência completa.',
+};
+
+export const findingWords = ({
+  code,
+  field,
+  message,
+}: {
+  code: string;
+  field: string;
+  message: string;
+}): string => {
+  const [, list, index] = /^(rules|people)\[(\d+)]/.exec(field) ?? [];
+  return `${list ? `${list === 'rules' ? 'Regra' : 'Representante'} ${Number(index) + 1}: ` : ''}${findings[code] ?? message}`;
+};

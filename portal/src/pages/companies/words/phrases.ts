@@ -1,0 +1,71 @@
+// The names and phrases that the Portuguese descriptions of a mandate share.
+
+import type { MandateCompany, MandateInstrument } from '../../../../../src/client/openapi.ts';
+import { date, day, document, money, time } from '../../../format.ts';
+
+/** Display names by key. */
+export type Names = Readonly<Record<string, string>>;
+
+export const and = new Intl.ListFormat('pt-BR');
+export const named = (keys: readonly string[], names: Names): string =>
+  and.format(keys.map((key) => names[key] ?? key));
+export const reais = (amount: string): string => money(Math.round(Number(amount) * 100));
+export const given = (parts: readonly (string | false | undefined)[]): string[] =>
+  parts.filter((part) => typeof part === 'string');
+export const cited = (reference: string | undefined) => reference && `documento ${reference.slice(7, 15)}`;
+
+export const instrumentKinds: Readonly<Record<MandateInstrument['kind'], string>> = {
+  contrato_social: 'Contrato social',
+  estatuto: 'Estatuto',
+  ata: 'Ata',
+  procuracao: 'Procuração',
+  substabelecimento: 'Substabelecimento',
+  outro: 'Outro documento',
+};
+
+/** An instrument's title, or its kind and date. One that is being typed may have no kind yet. */
+export const instrumentName = ({ kind, title, issued }: Partial<MandateInstrument>): string =>
+  title ?? `${kind ? instrumentKinds[kind] : 'Instrumento'}${issued ? ` de ${date(issued)}` : ''}`;
+
+/** An instrument's id could equal the key of a power or a fact, so its name has a key of its own. */
+const instrumentKey = (id: string): string => `instrument ${id}`;
+export const instrumentOf = (id: string, names: Names): string => names[instrumentKey(id)] ?? id;
+
+/** The instrument and clause that an entry comes from. */
+export const citationWords = (
+  { instrument, clause }: { instrument?: string; clause?: string },
+  names: Names,
+): string | undefined =>
+  given([instrument && instrumentOf(instrument, names), clause && `cláusula ${clause}`]).join(', ') ||
+  undefined;
+
+export const revocationWords = (revokedAt: string | undefined): string | undefined =>
+  revokedAt && `revogada em ${day(revokedAt)} às ${time(revokedAt)}`;
+
+/** Adds the names of a company's people, keyed by CPF or CNPJ, and of its instruments to `names`. */
+export const namesWith = (
+  names: Names,
+  { people = [], instruments = [] }: Pick<MandateCompany, 'people' | 'instruments'>,
+): Names => ({
+  ...names,
+  ...Object.fromEntries(instruments.map((one) => [instrumentKey(one.id), instrumentName(one)])),
+  ...Object.fromEntries(people.map(({ cpf, cnpj, name }) => [cpf ?? cnpj, name])),
+});
+
+export const who = (keys: readonly string[], names: Names): string =>
+  and.format(keys.map((key) => names[key] ?? document(key)));
+
+export const termWords = ({ from, until }: { from?: string; until?: string }): string | undefined => {
+  if (from && until) return `de ${date(from)} a ${date(until)}`;
+  return (from && `desde ${date(from)}`) ?? (until && `até ${date(until)}`);
+};
+
+export const scopeWords = (
+  { powers, channels, products }: { powers?: string[]; channels?: string[]; products?: string[] },
+  names: Names,
+): string[] =>
+  given([
+    powers && `para ${named(powers, names)}`,
+    channels && `em ${named(channels, names)}`,
+    products && `no produto ${and.format(products)}`,
+  ]);
