@@ -173,6 +173,37 @@ describe('a column of percentages', () => {
     await put('f.rates', text, '--type', 'taxa=decimal(18,3)');
     expect(await t.rows('SELECT sum(taxa) FROM f.rates')).toEqual([['0.260']]);
   });
+
+  it('asks about a file with the sign after files without it, and the advised option loads it', async () => {
+    await put('f.shares', 'id;taxa\n1;0,12\n');
+    const text = 'id;taxa\n2;12,5%\n';
+    await expect(put('f.shares', text)).rejects.toThrow(/has a % sign.*--type 'taxa=decimal\(38,3\)'/);
+    await put('f.shares', text, '--type', 'taxa=decimal(38,3)');
+    await put('f.shares', 'id;taxa\n3;10%\n');
+    expect(await t.rows('SELECT sum(taxa) FROM f.shares')).toEqual([['0.345']]);
+    await expect(put('f.shares', 'id;taxa\n4;12,5\n')).rejects.toThrow('has no % sign');
+  });
+
+  it('accepts the sign after a file of zeros, which fit both scales', async () => {
+    await put('f.zeros', 'id;taxa\n1;0\n');
+    expect((await put('f.zeros', 'id;taxa\n2;12,5%\n')).rows).toBe(1);
+  });
+
+  it('checks a column whose type an earlier load stated', async () => {
+    const type = ['--type', 'taxa=decimal(9,4)'];
+    await put('f.typed', 'id;taxa\n1;12,5\n', ...type);
+    const text = 'id;taxa\n2;12,5%\n';
+    await expect(put('f.typed', text)).rejects.toThrow('has a % sign');
+    expect((await put('f.typed', text, ...type)).notices.join()).toContain('taxa has a % sign');
+  });
+
+  it.each([
+    ['12,5', '12,5%'],
+    ['12,5%', '12,5'],
+  ])('asks about %s and %s in two files of the first load', async (...values) => {
+    const files = await Promise.all(values.map((value) => t.file(`${count++}.txt`, `id;taxa\n1;${value}\n`)));
+    await expect(t.lastro(['load', ...files, '--table', 'f.both'])).rejects.toThrow(/% sign.*'taxa=double'/);
+  });
 });
 
 describe('lastro table rollback', () => {

@@ -1,4 +1,4 @@
-// Adds to a recipe the conventions that a load detected or was given. Existing settings are never
+// Adds to a recipe the conventions that a load detected or was given. Existing conventions are never
 // overwritten: one unusual file, or an option for one load, must not change how the next ordinary file is
 // read.
 
@@ -44,6 +44,10 @@ export const completed = <Known extends Conventions>(known: Known, found: Conven
 
 const differences = (known: Conventions, found: Conventions) =>
   keys.filter((key) => known[key] && found[key] && known[key] !== found[key]);
+
+/** The reader accepts such a file only with `--type`. The recipe then follows it, so a feed that changed asks once. */
+const scaleNotice = (name: string, percent: boolean | undefined): string =>
+  `${name} has ${percent ? 'a' : 'no'} % sign, unlike earlier files, and was loaded because of --type: 12% is stored as 0.12, and 12 as 12`;
 
 const hasConventions = (recipe: Recipe): boolean =>
   [recipe, ...Object.values(recipe.columns)].some(({ decimal, dateOrder }) => decimal ?? dateOrder);
@@ -93,7 +97,9 @@ export const learnFrom = (
     const isOdd = differences(known, completed(completed(named, forAll), proved)).some(
       (key) => key !== 'timeZone',
     );
-    return { name, written, found: completed(named, proved), isOdd, percent: column?.percent };
+    const percent = column?.percent ?? known.percent;
+    if (percent !== (known.percent ?? percent)) notices.add(scaleNotice(name, percent));
+    return { name, written, found: completed(named, proved), isOdd, percent };
   });
   const isFirst = !hasConventions(recipe);
   const isResaved = separator !== undefined && separator !== (recipe.separator ?? separator);
@@ -101,7 +107,7 @@ export const learnFrom = (
   const usable = (found: Conventions): Conventions => (isUsual ? found : { timeZone: found.timeZone });
   const columns = findings.map(({ name, written, found, percent }) => [
     name,
-    { ...completed(withTitle(recipe, name, written), usable(found)), ...(percent && { percent }) },
+    { ...completed(withTitle(recipe, name, written), usable(found)), percent },
   ]);
   const next: Recipe = {
     ...completed(recipe, usable(forAll)),

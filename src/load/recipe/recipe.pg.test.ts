@@ -45,7 +45,9 @@ describe('recipe conventions', () => {
 
   it('the recipe stores no guessed convention, and forgets the options of a rolled-back load', async () => {
     await put('r.guess', 'dia;n\n04/01/2026;1.262\n');
-    const plain = { columns: { dia: { type: 'date', widens: true }, n: { type: 'long', widens: true } } };
+    const plain = {
+      columns: { dia: { type: 'date', widens: true }, n: { type: 'long', widens: true, percent: false } },
+    };
     expect(await recipeOf('r.guess')).toEqual(plain);
     const { runId } = await put('r.guess', 'dia;n\n04/02/2026;1\n', '--date-order', 'mdy');
     expect(await recipeOf('r.guess')).toMatchObject({ dateOrder: 'mdy' });

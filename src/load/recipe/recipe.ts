@@ -36,7 +36,7 @@ const columnSchema = z.strictObject({
   /** The headers that files use for the column, if they differ from its name. */
   titles: z.array(z.coerce.string()).optional(),
   ...conventions,
-  /** Files write the values with a percent sign. */
+  /** Whether files write the values with a percent sign. A file that differs stops the load. */
   percent: z.boolean().optional(),
   /** The origin of a column that is not in the file. */
   from: z.enum(['file', 'line', 'run', 'name', 'constant']).optional(),

@@ -21,7 +21,7 @@ export type KnownColumn = Conventions & {
    * rejected.
    */
   readonly widens?: boolean;
-  /** Earlier files wrote the values with a percent sign. */
+  /** Whether earlier files wrote the values with a percent sign. Undefined if none showed it. */
   readonly percent?: boolean;
   readonly timeZone?: string;
 };
@@ -67,8 +67,8 @@ export type Column = {
   readonly dateOrder?: DateOrder;
   /** The column's own values allow no other decimal mark or date order. */
   readonly proved?: true;
-  /** The values are written with a percent sign. */
-  readonly percent?: true;
+  /** Whether the values are written with a percent sign. Undefined if they are all zeros or typed cells. */
+  readonly percent?: boolean;
   /** Time zone for `timestamptz` values that have no offset, if there are any. */
   readonly timeZone?: string;
   /** The wider type that some values need, if the column had to keep its own. */
@@ -187,7 +187,7 @@ const numberNote = (
   if (flags.debitCredit) return 'D read as negative, C as positive';
   if (first.respelled && type === 'double')
     return `${quoted(first.respelled.text)} on line ${first.respelled.line} equals an earlier value as a number; if they are codes, pass --type ${snakeCase(title)}=string`;
-  if (flags.percent) return 'percentages read as fractions';
+  if (first.percentage) return 'percentages read as fractions';
   const mayBeDates = type === 'long' && [5, 8].includes(digits['.'].whole) && hasWord(title, dateWords);
   return mayBeDates ? `may be dates; see --type ${snakeCase(title)}=date` : undefined;
 };
@@ -269,12 +269,21 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
   };
 };
 
-/** Without its sign, `12,5` may be 12.5% or 1250%. A stated type takes the numbers as written. @throws FileError */
-const requirePercentSign = ({ name, title, alias, given, known, widens, profile }: Subject): void => {
-  const { bare } = profile.first;
-  if (!known.percent || !widens || !bare || profile.flags.percent) return;
-  const problem = `${quoted(bare.text)} in column ${quoted(title)} has no % sign, unlike earlier files, whose 12% was stored as 0.12; add the sign, or pass --type '${alias ?? snakeCase(title)}=${given}' to store the numbers as they are`;
-  throw new FileError('ambiguous', { name, line: bare.line }, problem);
+/**
+ * Rejects a column whose use of the percent sign differs from that of earlier files, because `12,5` without
+ * it may be 12.5% or 1250%. `type` is the type to advise.
+ * @throws FileError
+ */
+const requireSameScale = ({ name, title, alias, known, profile }: Subject, type: ColumnType): void => {
+  const { percentage, bare } = profile.first;
+  const example = percentage ?? bare;
+  if (!example || known.percent === undefined || known.percent === (percentage !== undefined)) return;
+  const option = `--type '${alias ?? snakeCase(title)}=${type}'`;
+  const problem = percentage
+    ? `has a % sign, unlike earlier files, whose 12 was stored as 12; remove the sign, or pass ${option} to store 12% as 0.12`
+    : `has no % sign, unlike earlier files, whose 12% was stored as 0.12; add the sign, or pass ${option} to store the numbers as they are`;
+  const value = `${quoted(example.text)} in column ${quoted(title)}`;
+  throw new FileError('ambiguous', { name, line: example.line }, `${value} ${problem}`);
 };
 
 const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions): Column => {
@@ -282,7 +291,6 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
   const { flags, first, digits } = profile;
   if (given && keptOrWidenedType(subject, given, options).type === 'string')
     return textColumn(title, profile, false);
-  requirePercentSign(subject);
   const stated = optionFor(options.decimal, title, alias);
   // The decimal comma of a table's CSV files says little about the strings in a JSON file.
   const isResaved =
@@ -295,13 +303,14 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
   const typed = given
     ? keptOrWidenedType(subject, given, options, mark)
     : { type: numberType(title, profile, digits[mark], mark, options.purpose ?? 'store') };
+  if (!optionFor(options.types, title, alias)) requireSameScale(subject, given ? typed.type : 'double');
   const note = given && !flags.debitCredit ? undefined : numberNote(title, typed.type, profile);
   return {
     title,
     ...typed,
     decimal,
     proved,
-    percent: flags.percent,
+    percent: first.percentage ? true : first.bare && false,
     scientific: flags.tiny,
     missing: first.missing?.text,
     note: nullNote(first.missing) ?? note,

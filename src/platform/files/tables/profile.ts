@@ -34,9 +34,11 @@ export type Profile = {
   /**
    * The first example of each kind of value. `local` is a date or time without an offset; `respelled` is a
    * number seen before in another spelling, such as `1.10` after `1.1`; `bare` is a written number, other
-   * than zero, without a unit.
+   * than zero, without a unit; `percentage` is one with a percent sign.
    */
-  readonly first: Partial<Record<ValueKind | 'missing' | 'error' | 'local' | 'respelled' | 'bare', Example>>;
+  readonly first: Partial<
+    Record<ValueKind | 'missing' | 'error' | 'local' | 'respelled' | 'bare' | 'percentage', Example>
+  >;
   /** Spelling of each decimal number in the first lines, keyed by its value. */
   readonly spellings: Map<number, string>;
   readonly marks: Evidence<DecimalMark>;
@@ -53,7 +55,6 @@ type Flag =
   | 'code'
   | 'quoted'
   | 'currency'
-  | 'percent'
   | 'exponent'
   | 'tiny'
   | 'debitCredit'
@@ -132,7 +133,8 @@ const addNotation = (profile: Profile, text: string, line: number): boolean => {
   if (/^(0\d[^,]*$|\+\d{10})/.test(text)) flags.code = true;
   if (/[CD]$/.test(text)) flags.debitCredit = true;
   addSpelling(profile, text, line);
-  if (number.unit) flags[number.unit === '%' ? 'percent' : 'currency'] = true;
+  if (number.unit === '%') profile.first.percentage ??= { line, text };
+  else if (number.unit) flags.currency = true;
   else if (!profile.first.bare && /[1-9]/.test(text)) profile.first.bare = { line, text };
   if ((number.exponent ?? 0) < 0) flags.tiny = true;
   if (!isShortenedNumber(text)) {
