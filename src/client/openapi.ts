@@ -2292,6 +2292,8 @@ export type CreditModel = {
   areaId: string;
   months: number;
   cutOff: number;
+  warnings: string[];
+  warningWords: string[];
   champion: { number: number; versionId: string; since: string } | null;
   challenger: { number: number; versionId: string; since: string } | null;
   measuredAt: string | null;
@@ -2305,6 +2307,8 @@ export type CreditModel = {
     requestedBy: string;
     requestedAt: string;
     reason: string;
+    warnings: string[];
+    warningWords: string[];
   }[];
   asOf?: string;
   live?: {

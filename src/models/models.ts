@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { mayUseArea, type Principal, visibleAreas } from '../platform/http/auth.ts';
 import { Problem } from '../platform/http/problem.ts';
 import type { Db } from '../platform/postgres/pool.ts';
+import { cutOffWarnings } from './gate/fairness.ts';
 import { judge } from './gate/objections.ts';
 import { objectionWords } from './gate/wording.ts';
 import { currentReports } from './monitoring/current-reports.ts';
@@ -47,6 +48,8 @@ const modelExample = {
   areaId: 'CRD01',
   months: 12,
   cutOff: 560,
+  warnings: [],
+  warningWords: [],
   champion: { number: 7, versionId: '0123456789abcdef'.repeat(4), since: '2026-08-03T12:00:00.000Z' },
   challenger: null,
   measuredAt: '2026-12-16T09:00:00.000Z',
@@ -77,12 +80,18 @@ const modelExample = {
   pending: [],
 };
 
+const warningsSchema = {
+  warnings: z.array(z.string()).describe('One for each group in which the cut-off fails the fairness check.'),
+  warningWords: z.array(z.string()).describe('The same warnings in Portuguese.'),
+};
+
 export const modelSchema = z
   .object({
     model: z.string(),
     areaId: z.string(),
     months: z.int().describe('The outcome window, in months.'),
     cutOff: z.int(),
+    ...warningsSchema,
     champion: holder.describe('The version that decides.'),
     challenger: holder.describe('The version that scores beside it.'),
     measuredAt: instant.nullable(),
@@ -98,6 +107,7 @@ export const modelSchema = z
           requestedBy: z.string(),
           requestedAt: instant,
           reason: z.string(),
+          ...warningsSchema,
         }),
       )
       .describe('Changes that wait for a second person, who approves by making the same request.'),
@@ -228,6 +238,17 @@ export const modelView = async (db: Db, principal: Principal, model: string): Pr
   const champion = holderOf('champion');
   const shown = champion?.number ?? versions[0]?.number ?? 1;
   const { area, months, approve } = await loadWithCutOff(db, model, shown);
+  const warningsAt = async (cutOff: number | undefined) => {
+    const warnings = cutOff === undefined ? [] : await cutOffWarnings(db, { model, number: shown }, cutOff);
+    return { warnings, warningWords: warnings.map(objectionWords) };
+  };
+  const pending = (await pendingChanges(db, model)).map(async (each) => ({
+    ...each,
+    overruled: [...each.overruled],
+    overruledWords: each.overruled.map(objectionWords),
+    requestedAt: each.requestedAt.toISOString(),
+    ...(await warningsAt(each.change === 'cut_off' ? each.value : undefined)),
+  }));
   return {
     model,
     areaId: area,
@@ -236,12 +257,8 @@ export const modelView = async (db: Db, principal: Principal, model: string): Pr
     champion,
     challenger: holderOf('challenger'),
     measuredAt: watch?.measuredAt.toISOString() ?? null,
-    pending: (await pendingChanges(db, model)).map((each) => ({
-      ...each,
-      overruled: [...each.overruled],
-      overruledWords: each.overruled.map(objectionWords),
-      requestedAt: each.requestedAt.toISOString(),
-    })),
+    pending: await Promise.all(pending),
+    ...(await warningsAt(approve.from)),
     ...nothingMeasured,
     ...watch?.report,
   };

@@ -3,8 +3,8 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import { openCommandOutbox } from '../../platform/messaging/command-outbox.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { fairnessObjections } from '../gate/fairness.ts';
-import { readValidation } from '../training/validation.ts';
+import { cutOffWarnings } from '../gate/fairness.ts';
+import { pendingChanges } from '../versions/approvals.ts';
 import { type Requester, requestCutOff, requestPromotion } from '../versions/changes.ts';
 import { currentRoles, formerChampion, promote } from '../versions/roles.ts';
 import { findVersion } from '../versions/versions.ts';
@@ -81,9 +81,10 @@ export const cutOffCommand = async (
   const status = await transaction(pool, (tx) => requestCutOff(tx, name, wanted, requester(reason)));
   const { champion = 0 } = await currentRoles(pool, name);
   const meaning = await cutOffMeaning(pool, name, champion);
-  const validation = await readValidation(pool, { model: name, number: champion });
-  for (const objection of validation ? fairnessObjections(validation, meaning.cutOff) : [])
-    context.stderr.write(`warning: at ${meaning.cutOff} points, ${objection}\n`);
+  const pending = status === 'requested' ? await pendingChanges(pool, name) : [];
+  const cutOff = pending.find(({ change }) => change === 'cut_off')?.value ?? meaning.cutOff;
+  for (const warning of await cutOffWarnings(pool, { model: name, number: champion }, cutOff))
+    context.stderr.write(`warning: at ${cutOff} points, ${warning}\n`);
   const stated = typeof wanted === 'number' ? wanted : `${Number((wanted.probability * 100).toFixed(4))}%`;
   const text =
     status === 'applied' ? `${name} ${showCutOff(meaning)}` : `cut-off ${stated} ${awaitsSecondPerson}`;

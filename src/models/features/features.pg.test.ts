@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
 import { csvOf, seeded } from '../../../test/models/applicants.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
@@ -371,6 +371,31 @@ test('variant spellings of a group form one segment, and a cut-off that is unfai
     pool: desk.db,
   });
   expect(stderr).toContain('applicants whose regiao is Norte are approved');
+});
+
+test('the API and the command warn about an unfair cut-off, both while it awaits approval and once it applies', async () => {
+  const applications = model.applications.replace('cpf,', `cpf, if(mau, 'Norte', 'Sul') AS regiao,`);
+  const declared = { applications, groups: ['regiao'], approve: { from: 0 }, promote: 'two_people' };
+  await desk.define({ ...model, ...declared, name: 'dupla' });
+  await desk.model('train', 'dupla');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const run = (by, ...args) => {
+    vi.stubEnv('LASTRO_RUN_BY', by);
+    return runCommand(register, ['model', ...args, '--reason', 'x'], { pool: desk.db });
+  };
+  for (const by of ['ana', 'bia']) await run(by, 'promote', 'dupla', '1', '--despite-objections');
+  const as = await desk.token('CRD01', 'models:read');
+  const view = async () => (await desk.call('GET', '/v1/models/dupla', { as })).body;
+  const warning = 'applicants whose regiao is Norte are approved';
+  const warned = {
+    warnings: [expect.stringContaining(warning)],
+    warningWords: [expect.stringContaining('Quem tem regiao = Norte')],
+  };
+  const { stderr } = await run('ana', 'cut-off', 'dupla', '15%');
+  expect(await view()).toMatchObject({ warnings: [], pending: [warned] });
+  expect(stderr).toContain(warning);
+  await run('bia', 'cut-off', 'dupla', '15%');
+  expect(await view()).toMatchObject({ ...warned, pending: [] });
 });
 
 test('batch scoring treats blank text in a numeric variable as missing, and rejects other text', async () => {

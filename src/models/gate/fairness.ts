@@ -1,5 +1,6 @@
+import type { Db } from '../../platform/postgres/pool.ts';
 import { applicationsOf, approvalRate } from '../report/statistics.ts';
-import { otherSegment, type Segment, type Validation } from '../training/validation.ts';
+import { otherSegment, readValidation, type Segment, type Validation } from '../training/validation.ts';
 
 /**
  * The minimum applications in a segment. Below this, its approval rate is too uncertain to be the reference
@@ -46,3 +47,13 @@ export const fairnessObjections = ({ groups }: Validation, cutOff: number): stri
           `applicants whose ${group} is ${name === otherSegment ? 'rare' : (name ?? 'missing')} are approved ${ratio.toFixed(2)} times as often as the most approved group; at least ${minRatio.toFixed(2)} is required`,
       ),
   );
+
+/** Returns the fairness objections to a stored version at a cut-off. They do not prevent the cut-off from being set. */
+export const cutOffWarnings = async (
+  db: Db,
+  version: { readonly model: string; readonly number: number },
+  cutOff: number,
+): Promise<string[]> => {
+  const validation = await readValidation(db, version);
+  return validation ? fairnessObjections(validation, cutOff) : [];
+};

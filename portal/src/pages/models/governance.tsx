@@ -5,6 +5,7 @@ import { count, instantInWords } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { Dialog } from '../../parts/dialog.tsx';
 import { AreaField, TextField } from '../../parts/field.tsx';
+import { Notice } from '../../parts/notice.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
@@ -16,6 +17,13 @@ const changeWords = ({ change, value, cutOff, maxProbability }: CreditModel['pen
   if (change === 'cut_off') return `Mudar o corte para ${count(value)} pontos${unit}`;
   return `Promover a versão ${value}${cutOff === null ? '' : `, com corte de ${count(cutOff)} pontos${unit}`}`;
 };
+
+const Unfair = ({ words }: { words: readonly string[] }) =>
+  words.length > 0 && (
+    <Notice tone="warn" title="Este corte não atende ao critério de equidade">
+      {words.join(' ')}
+    </Notice>
+  );
 
 /** Changes that one person requested and a second has yet to approve. */
 export const Pending = ({ model: { pending } }: { model: CreditModel }) =>
@@ -31,6 +39,7 @@ export const Pending = ({ model: { pending } }: { model: CreditModel }) =>
                 Objeção desconsiderada: {objection}
               </p>
             ))}
+            <Unfair words={request.warningWords} />
           </li>
         ))}
       </ul>
@@ -54,6 +63,7 @@ export const CutOff = ({ model }: { model: CreditModel }) => {
       }
     >
       <p className="soft">Propostas com {count(model.cutOff)} pontos ou mais são aprovadas.</p>
+      <Unfair words={model.warningWords} />
       {isOpen && <ChangeCutOff model={model} close={() => setOpen(false)} />}
     </Section>
   );
