@@ -2,6 +2,17 @@ import { settings } from '../../platform/config.ts';
 
 const prefix = 'LASTRO_';
 
+/** The settings, and the variables that the alert channels and the run history read directly. */
+const knownNames = [
+  ...Object.keys(settings),
+  'TWILIO_ACCOUNT_SID',
+  'TWILIO_AUTH_TOKEN',
+  'TWILIO_FROM',
+  'TWILIO_URL',
+  'LASTRO_RUN_BY',
+  'LASTRO_RUN_TRIGGER',
+];
+
 /** The number of insertions, deletions, substitutions and swaps of neighbours that turn one text into the other. */
 export const editDistance = (one: string, other: string): number => {
   const rows = [Array.from({ length: other.length + 1 }, (_, column) => column)];
@@ -35,7 +46,7 @@ const foreignLetters = (one: string, other: string): number => {
 };
 
 const nearestWithin = (name: string, limit: number): string | undefined => {
-  const [nearest] = Object.keys(settings)
+  const [nearest] = knownNames
     .filter((known) => Math.abs(known.length - name.length) <= limit && foreignLetters(name, known) <= limit)
     .map((known) => ({ known, distance: editDistance(name, known) }))
     .sort((one, next) => one.distance - next.distance);
@@ -44,7 +55,7 @@ const nearestWithin = (name: string, limit: number): string | undefined => {
 
 const nearestSetting = (variable: string): string | undefined => {
   const name = variable.toUpperCase();
-  const exact = [name, name.replace(prefix, '')].find((each) => Object.hasOwn(settings, each));
+  const exact = [name, name.replace(prefix, '')].find((each) => knownNames.includes(each));
   if (exact) return exact;
   // Allow only one edit in short names, because two can produce an unrelated name, such as REDIS_USR from
   // REDIS_URL.
@@ -59,6 +70,6 @@ const nearestSetting = (variable: string): string | undefined => {
  */
 export const misspeltSettings = (env: NodeJS.ProcessEnv): string[] =>
   Object.keys(env).flatMap((name) => {
-    const meant = env[name] && !Object.hasOwn(settings, name) ? nearestSetting(name) : undefined;
+    const meant = env[name] && !knownNames.includes(name) ? nearestSetting(name) : undefined;
     return meant && !env[meant] ? [`${name} is not a setting and is ignored; did you mean ${meant}?`] : [];
   });
