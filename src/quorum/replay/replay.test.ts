@@ -200,4 +200,11 @@ describe('parseChange', () => {
     const parsed = parseChange(text);
     expect(parsed.ok ? [] : parsed.violations.map((violation) => violation.pointer)).toContain(pointer);
   });
+
+  it('names every accepted member when it rejects an unknown one', () => {
+    expect(parseChange(JSON.stringify({ rules: [rule(1)], versao: 2 }))).toEqual({
+      ok: false,
+      violations: [{ pointer: '/versao', message: 'expected only "version", "rules" and "groups"' }],
+    });
+  });
 });

@@ -68,7 +68,7 @@ export const parseChange = (text: string): ParsedChange => {
     };
   for (const key of Object.keys(value))
     if (!['version', 'rules', 'groups'].includes(key))
-      violations.push({ pointer: `/${key}`, message: 'expected only "rules" and "groups"' });
+      violations.push({ pointer: `/${key}`, message: 'expected only "version", "rules" and "groups"' });
   const record: Record<string, unknown> = { ...value };
   const companies = namesIn(record.rules, ['for']);
   const parsed = parseInput({
