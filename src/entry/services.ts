@@ -7,12 +7,10 @@ import type { OrdersDeps } from '../orders/orders.ts';
 import {
   type BreakerState,
   lastChange,
-  loadAdapters,
   type OpenPartners,
-  openPartners,
+  openConfiguredPartners,
   type PartnerName,
   type PartnersDeps,
-  partnerConnections,
 } from '../partners/partners.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
 import type { Config } from '../platform/config.ts';
@@ -134,27 +132,18 @@ export const openParts = async (
   const listeners: ((partner: PartnerName, state: BreakerState) => void)[] = [];
   const calls = openCallCounter({ db, clock, log, prices: config.PARTNER_PRICES });
   opening.defer(calls.close);
-  const connections = partnerConnections(config);
-  const external =
-    Object.keys(connections).length === 0
-      ? undefined
-      : openPartners({
-          connections,
-          adapters: await loadAdapters(config.LASTRO_PARTNERS),
-          timeoutMs: config.PARTNERS_TIMEOUT_MS,
-          resilience,
-          redisUrl: config.REDIS_URL,
-          metrics,
-          log,
-          onCall: calls.count,
-          changedAt: async (partner, documents) =>
-            config.LASTRO_STREAMS?.some(({ name }) => name === partner)
-              ? lastChange(db, partner, documents)
-              : null,
-          onStateChange: (partner, state) => {
-            for (const listener of listeners) listener(partner, state);
-          },
-        });
+  const external = await openConfiguredPartners(config, {
+    resilience,
+    redisUrl: config.REDIS_URL,
+    metrics,
+    log,
+    onCall: calls.count,
+    changedAt: async (partner, documents) =>
+      config.LASTRO_STREAMS?.some(({ name }) => name === partner) ? lastChange(db, partner, documents) : null,
+    onStateChange: (partner, state) => {
+      for (const listener of listeners) listener(partner, state);
+    },
+  });
   opening.defer(() => external?.close());
   const compatibility = await compatibilitySettings(config, db);
   const partners = guardUnconfirmed(

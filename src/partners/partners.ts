@@ -1,14 +1,20 @@
 import type { Logger } from 'pino';
 import type { Registry } from 'prom-client';
+import type { Config } from '../platform/config.ts';
 import type { PartnerConnection } from '../platform/connections/definition.ts';
 import { openHttpClient } from '../platform/connections/http-client.ts';
 import { type Input, type Operation, type PartnerAdapter, partnerOf } from './adapters/adapter.ts';
-import type { Adapters } from './adapters/load.ts';
+import { type Adapters, loadAdapters } from './adapters/load.ts';
 import type { Value } from './adapters/outputs.ts';
 import { callAdapter, isAdapterEvidence, responseOfEvidence } from './adapters/run.ts';
 import { lastChange, recordChanges } from './changes.ts';
 import { type Channel, openChannel } from './channel.ts';
-import { healthCheckOf, type PartnerConnections, sharedConnection } from './connection.ts';
+import {
+  healthCheckOf,
+  type PartnerConnections,
+  partnerConnections,
+  sharedConnection,
+} from './connection.ts';
 import {
   type Arrival,
   type BreakerState,
@@ -323,4 +329,15 @@ export const openPartners = (deps: PartnersDeps): OpenPartners => {
       await cache.close();
     },
   };
+};
+
+/** Creates the partner clients from the settings. Returns undefined if no partner has a connection. */
+export const openConfiguredPartners = async (
+  config: Config,
+  deps: Omit<PartnersDeps, 'connections' | 'adapters' | 'timeoutMs'>,
+): Promise<OpenPartners | undefined> => {
+  const connections = partnerConnections(config);
+  if (Object.keys(connections).length === 0) return undefined;
+  const adapters = await loadAdapters(config.LASTRO_PARTNERS);
+  return openPartners({ ...deps, connections, adapters, timeoutMs: config.PARTNERS_TIMEOUT_MS });
 };

@@ -1,4 +1,4 @@
-import { loadAdapters, openPartners, partnerConnections } from '../../partners/partners.ts';
+import { openConfiguredPartners } from '../../partners/partners.ts';
 import type { CliContext } from '../../platform/cli/context.ts';
 import { silentLog } from '../../platform/log.ts';
 import { openMetrics } from '../../platform/metrics.ts';
@@ -11,17 +11,10 @@ export const openSources = async (
 ): Promise<InForceDeps & { close: () => Promise<void> }> => {
   const config = context.config();
   const db = await context.postgres();
-  const connections = partnerConnections(config);
-  const external =
-    Object.keys(connections).length === 0
-      ? undefined
-      : openPartners({
-          connections,
-          adapters: await loadAdapters(config.LASTRO_PARTNERS),
-          timeoutMs: config.PARTNERS_TIMEOUT_MS,
-          metrics: openMetrics('mandates'),
-          log: silentLog(),
-        });
+  const external = await openConfiguredPartners(config, {
+    metrics: openMetrics('mandates'),
+    log: silentLog(),
+  });
   const jobs = { enqueueAll: () => Promise.reject(new Error('a preview sends no notification')) };
   const partners = withMandates({ db, jobs, clock: () => new Date(), config }, external);
   return { db, partners, usesStored: (partner) => usesStoredRecords(config, partner), close: partners.close };
