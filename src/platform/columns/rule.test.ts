@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { allRows, openDuckDb, quoteText } from '../duckdb/session.ts';
+import { digitsOfType, plainValue, stagedColumn } from '../files/staging/plain-cells.ts';
+import type { Column } from '../files/tables/columns.ts';
+import { ruleOf } from '../files/tables/values.ts';
 import { asciiName, columnName } from './names.ts';
 import { ruleReader } from './read.ts';
 import { type ColumnRule, commonLeniencies, type Leniency } from './rule.ts';
@@ -194,6 +197,22 @@ const bothForms = async (rule: ColumnRule, texts: readonly string[]) => {
   }));
 };
 
+/** Returns the cases' texts with one random edit each. */
+const mistyped = (list: readonly Case[]): string[] => {
+  const edited = fc
+    .tuple(
+      fc.constantFrom(...list.map(([text]) => text)),
+      fc.nat(30),
+      fc.nat(2),
+      fc.constantFrom('', ...'0129 .,-+:/eTZ'),
+    )
+    .map(
+      ([text, at, count, put]) =>
+        text.slice(0, at % (text.length + 1)) + put + text.slice((at % (text.length + 1)) + count),
+    );
+  return fc.sample(edited, { seed: 47, numRuns: 150 });
+};
+
 describe.each(cases)('the rule %j', (column, list) => {
   const settings = [
     [],
@@ -217,24 +236,31 @@ describe.each(cases)('the rule %j', (column, list) => {
   });
 
   it('the SQL parser never gives a mistyped value a different result from the JavaScript parser', async () => {
-    const mistyped = fc
-      .tuple(
-        fc.constantFrom(...list.map(([text]) => text)),
-        fc.nat(30),
-        fc.nat(2),
-        fc.constantFrom('', ...'0129 .,-+:/eTZ'),
-      )
-      .map(
-        ([text, at, count, put]) =>
-          text.slice(0, at % (text.length + 1)) + put + text.slice((at % (text.length + 1)) + count),
-      );
-    const texts = fc.sample(mistyped, { seed: 47, numRuns: 150 });
+    const texts = mistyped(list);
     for (const accept of [[], commonLeniencies]) {
       const results = await bothForms({ ...column, accept }, texts);
       expect(results.filter(({ js, sql }) => sql !== null && sql !== js)).toEqual([]);
     }
   });
 });
+
+it.each(cases.filter(([{ type, format }]) => type !== 'string' && !format))(
+  'the CSV fast path agrees with the JavaScript and SQL parsers on every cell that it accepts for %j',
+  async ({ type, decimal, dateOrder, zone = 'UTC' }, list) => {
+    const column: Column = { title: 'x', type, decimal, dateOrder, timeZone: zone };
+    const pattern = new RegExp(`^(?:${plainValue(column, digitsOfType(column))})$`);
+    const texts = [...list.map(([text]) => text), ...mistyped(list)].filter((text) => pattern.test(text));
+    expect(texts).not.toEqual([]);
+    const staged = stagedColumn(column);
+    const rows = await allRows(
+      session.connection,
+      `SELECT (${staged.value(`t::${staged.type}`)})::VARCHAR AS value
+       FROM (VALUES ${texts.map((text, at) => `(${at}, ${quoteText(text)})`).join()}) v(n, t) ORDER BY n`,
+    );
+    for (const [at, { text, js, sql }] of (await bothForms(ruleOf(column), texts)).entries())
+      expect([js, sql ?? js], text).toEqual([rows[at]?.value, rows[at]?.value]);
+  },
+);
 
 it("a value that the source typed as a number is read with a decimal point, whatever the column's mark", () => {
   for (const accept of [[], commonLeniencies])

@@ -1,5 +1,7 @@
 // The usual spellings of each column type, as a regular expression and as the SQL that converts them without further
 // checks. Each is a subset of what the column's rule accepts; plain-lines.test.ts compares the two.
+// `plainForms` makes the same choice in SQL, for text that is already in DuckDB. These patterns instead run on whole
+// lines before DuckDB reads them, so they must also check ranges. rule.test.ts runs both on one table of cases.
 // The alternatives of a pattern must not overlap, or a line that is not plain would take exponential time to reject.
 
 import { plainOffset } from '../../columns/read-date.ts';
