@@ -217,6 +217,41 @@ describe("an area's settings", () => {
   });
 });
 
+describe('"all" and "majority" requirements', () => {
+  const signersOf = async (cnpj: string) => combinationsOf(await desk.orderFor(cnpj));
+  const withQuotas = (role: string, letter: string, weight: number): string =>
+    company(
+      [
+        ...of(role, letter, { weight }),
+        ...of('sócio', 'B', { weight: 20 }),
+        ...of('sócia', 'C', { weight: 10 }),
+      ],
+      [{ power: '*', signers: [{ sócio: { weight: 'majority' } }] }],
+    );
+
+  it.each([
+    ['includes quotas held in another role', withQuotas('sócio-administrador', 'A', 25), ['B + C']],
+    ['is out of reach if another role holds most of them', withQuotas('cotista', 'A', 70), []],
+    ["counts a partner's quotas once", withQuotas('diretor', 'B', 20), ['B']],
+  ])('a majority of the capital %s', async (_, cnpj, expected) => {
+    expect(await signersOf(cnpj)).toEqual(expected);
+  });
+
+  for (const [role, other] of [
+    ['1º secretário', '1ª secretária'],
+    ['sócio administrador', 'sócia–administradora'],
+    ['diretor', 'diretor/es'],
+  ]) {
+    const cnpj = company(
+      [...of(role, 'A'), ...of(other, 'B')],
+      [{ power: '*', signers: [{ [role]: 'all' }] }],
+    );
+    it(`a requirement for all holders of the role ${role} includes the spelling ${other}`, async () => {
+      expect(await signersOf(cnpj)).toEqual(['A + B']);
+    });
+  }
+});
+
 describe('warnings', () => {
   it('reports warnings as findings in the preview', async () => {
     const stored = companies.find(({ cnpj }) => cnpj === refused);

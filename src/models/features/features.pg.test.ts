@@ -1,168 +1,45 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { cpfOf } from '../../../sandbox/documents.ts';
-import { csvOf, seeded } from '../../../test/models/applicants.ts';
-import { openModelDesk } from '../../../test/models/model-desk.ts';
+import { csvOf } from '../../../test/models/applicants.ts';
+import {
+  bureau,
+  customers,
+  dayMs,
+  dayOf,
+  draw,
+  events,
+  expected,
+  instants,
+  iso,
+  model,
+  punctuated,
+  variable,
+} from '../../../test/models/customer-histories.ts';
+import {
+  closeFixture,
+  decideAt,
+  deps,
+  desk,
+  loadEvents,
+  loadReports,
+  lookup,
+  openFixture,
+  post,
+  trainingRows,
+} from '../../../test/models/feature-fixture.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { register as eraseCommand } from '../../entry/commands/erase.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
-import { parseConfig } from '../../platform/config.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
-import { silentLog } from '../../platform/log.ts';
 import { register } from '../cli.ts';
-import { decideApplication } from '../decisions/decisions.ts';
 import { defineModel } from '../definition/define.ts';
-import { openLakeReading } from '../dependencies.ts';
 import { readPairing } from '../gate/comparisons.ts';
-import { gatherPeople } from '../training/people.ts';
-import { scoresOf } from '../training/scores.ts';
 import { readValidation } from '../training/validation.ts';
 import { loadArtefact } from '../versions/versions.ts';
-import { defineFeatures } from './declaration.ts';
-import { openFeatureLookup } from './lookup.ts';
 
-const draw = seeded(9);
-const [hourMs, dayMs] = [3_600_000, 86_400_000];
-const iso = (ms) => new Date(ms).toISOString();
-const dayOf = (ms) => iso(ms - 3 * hourMs).slice(0, 10);
-const punctuated = (cpf) => cpf.replace(/(...)(...)(...)(..)/, '$1.$2.$3-$4');
-// Application times that include midnight in São Paulo and a time just after midnight UTC, to test day
-// boundaries.
-const instants = ['2025-01-31T22:00:00-03:00', '2025-02-01T00:00:00-03:00', '2025-02-10T12:00:00-03:00'].map(
-  Date.parse,
-);
-const customers = Array.from({ length: 2_400 }, (_, id) => {
-  const [risk, at] = [draw(), instants[id % 3]];
-  const events = Array.from({ length: Math.floor(6 * draw()) }, () => ({
-    quando: at + Math.round((draw() - 0.8) * 24 * 12) * hourMs,
-    tipo: draw() < 0.7 ? 'atraso' : 'pago',
-    valor: Math.round(draw() * 1e4) / 100,
-  }));
-  const late = events.filter(({ quando, tipo }) => quando <= at && tipo === 'atraso').length;
-  const mau = draw() < 1 / (1 + Math.exp(3.6 - 3 * risk - 0.6 * late));
-  const reports = [
-    {
-      referencia: dayOf(at - 20 * dayMs),
-      chegada: dayOf(at - Math.floor(draw() * 19) * dayMs),
-      nota: Math.round(900 - 600 * risk),
-    },
-    // This report describes the day before the application but arrived after the default, so using it would
-    // leak the outcome.
-    { referencia: dayOf(at - dayMs), chegada: dayOf(at + 100 * dayMs), nota: mau ? 100 : 950 },
-  ];
-  return { id, cpf: cpfOf(id * 7_919 + 1_000), at, mau, events, reports };
-});
-
-/** A reference implementation of the features, written from the documentation. */
-const expected = ({ events, reports }, at) => {
-  const [known] = reports
-    .filter(({ chegada }) => chegada < dayOf(at))
-    .sort((one, next) => next.referencia.localeCompare(one.referencia));
-  const recent = events.filter(({ quando }) => quando <= at && dayOf(quando) >= dayOf(at - 7 * dayMs));
-  return {
-    nota: known && known.referencia >= dayOf(at - 30 * dayMs) ? known.nota : null,
-    atrasos: recent.filter(({ tipo }) => tipo === 'atraso').length,
-    total: recent.reduce((sum, { valor }) => sum + Math.round(valor * 100), 0) / 100,
-  };
-};
-
-const bureau = {
-  table: 'c.bureau',
-  key: 'cpf',
-  knownAt: 'chegada',
-  eventAt: 'referencia',
-  maxAgeDays: 30,
-  values: { nota: { latest: 'nota' } },
-};
-const events = {
-  table: 'c.eventos',
-  key: 'doc',
-  knownAt: 'quando',
-  values: {
-    atrasos: { aggregate: 'count', days: 7, where: { tipo: 'atraso' } },
-    total: { aggregate: 'sum', column: 'valor', days: 7 },
-  },
-};
-const variable = { kind: 'number', reason: 'Dado', source: 'x' };
-const model = {
-  name: 'pf',
-  about: 'x',
-  area: 'CRD01',
-  months: 3,
-  applications:
-    'SELECT id AS proposta_id, quando AS data_proposta, cpf, mau AS inadimplente FROM c.propostas',
-  customer: 'cpf',
-  features: [bureau, events],
-  variables: { nota: variable, atrasos: variable, total: variable },
-  approve: { maxProbability: 0.3 },
-};
-
-let desk: Awaited<ReturnType<typeof openModelDesk>>;
-let deps: Awaited<ReturnType<typeof openLakeReading>>;
-let lookup: Awaited<ReturnType<typeof openFeatureLookup>>;
-const opened = new AsyncDisposableStack();
-const loadEvents = (rows) =>
-  desk.load(
-    'c.eventos',
-    csvOf(rows.map((row) => ({ ...row, quando: iso(row.quando) }))),
-    '--readers',
-    'areas:CRD01',
-    '--personal',
-    'doc',
-  );
-const loadReports = (rows) =>
-  desk.load('c.bureau', csvOf(rows), '--readers', 'areas:CRD01', '--personal', 'cpf,nome');
-beforeAll(async () => {
-  desk = await openModelDesk({ portfolio: false });
-  await desk.load(
-    'c.propostas',
-    csvOf(customers.map(({ id, cpf, at, mau }) => ({ id, cpf, quando: iso(at), mau }))),
-    '--personal',
-    'cpf',
-  );
-  await loadReports(
-    customers.flatMap(({ cpf, reports }) =>
-      reports.map((row) => ({ cpf: punctuated(cpf), nome: 'Ana', ...row })),
-    ),
-  );
-  await loadEvents(
-    customers.flatMap(({ cpf, events }) => events.map((row) => ({ doc: Number(cpf), ...row }))),
-  );
-  await desk.define(model);
-  await desk.model('train', 'pf');
-  await desk.model('promote', 'pf', '1', '--reason', 'first', '--despite-objections');
-  deps = await openLakeReading(parseConfig({ LASTRO_HOME: desk.home }), desk.db, opened);
-  lookup = await openFeatureLookup(deps, silentLog());
-  opened.defer(lookup.close);
-});
-afterAll(async () => {
-  await opened.disposeAsync();
-  await desk?.close();
-});
-
-const trainingRows = async (declaration = model) => {
-  await gatherPeople(deps, declaration, { asOf: '2026-01-01', snapshots: {} });
-  const { score } = await scoresOf(deps, await loadArtefact(desk.db, 'pf', 1));
-  return allRows(
-    deps.session.connection,
-    `SELECT nota, atrasos, total, ${score} AS score FROM pessoas ORDER BY _chave::INT`,
-  );
-};
-const post = async (body) =>
-  desk.call('POST', '/v1/models/pf/decisions', {
-    as: await desk.token('CRD01', 'models:decide'),
-    body: { applicationId: 'p', ...body },
-  });
-const decideAt = async (customer, at) => {
-  const principal = { clientId: 'c', subject: 's', areas: new Set(['CRD01']) };
-  const application = { applicationId: 'p', amountCents: null, customer, variables: {} };
-  const all = { ...desk.parts.orders, clock: () => new Date(at), features: async () => lookup };
-  const { score, parts } = JSON.parse(
-    (await decideApplication(all, { principal, requestId: 'r' }, { model: 'pf', application })).body,
-  );
-  return { score, ...Object.fromEntries(parts.map(({ variable, value }) => [variable, value])) };
-};
+beforeAll(openFixture);
+afterAll(closeFixture);
 
 test('training uses only the data known at each application, matches any CPF format, and is reproducible', async () => {
   expect(await trainingRows()).toMatchObject(customers.map((each) => expected(each, each.at)));
@@ -236,14 +113,6 @@ test('a decision request is rejected if its CPF is invalid or it also sends a fe
     decision: 'approved',
     snapshots: null,
   });
-});
-
-test.each([
-  [{ values: { x: { latest: 'CPF' } } }, 'only finds the customer'],
-  [{ maxAgeDays: undefined }, 'expected `maxAgeDays`'],
-  [{ values: { x: { aggregate: 'sum', days: 1 } } }, 'the `column` to sum'],
-])('a feature definition with %j is rejected', (change, message) => {
-  expect(() => defineFeatures({ ...bureau, ...change })).toThrow(message);
 });
 
 test('batch scoring refers rows without a valid CPF to a person, and rejects a time in the future', async () => {

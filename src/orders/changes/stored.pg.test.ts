@@ -389,28 +389,3 @@ describe('an order whose borrower has signed', () => {
     expect(sent.at(-1)?.destinatario.nome).toBe('P');
   });
 });
-
-describe('"all" and "majority" requirements', () => {
-  const ofCapital = rule({ sócio: { weight: 'majority' } });
-  const partner = (letter: string, role: string, weight: number) => p(letter, role, { weight });
-
-  it.each([
-    ['includes quotas held in another role', partner('A', 'sócio-administrador', 25), ['B + C']],
-    ['is out of reach if another role holds most of them', partner('A', 'cotista', 70), []],
-    ["counts a partner's quotas once", partner('B', 'diretor', 20), ['B']],
-  ])('a majority of the capital %s', async (_, other, expected) => {
-    const people = [other, partner('B', 'sócio', 20), partner('C', 'sócia', 10)];
-    expect(combinationsOf(await desk.orderFor((await desk.company(people, [ofCapital])).cnpj))).toEqual(
-      expected,
-    );
-  });
-
-  it.each([
-    ['1º secretário', '1ª secretária'],
-    ['sócio administrador', 'sócia–administradora'],
-    ['diretor', 'diretor/es'],
-  ])('a requirement for all holders of the role %s includes the spelling %s', async (role, other) => {
-    const { cnpj } = await desk.company([p('A', role), p('B', other)], [rule({ [role]: 'all' })]);
-    expect(combinationsOf(await desk.orderFor(cnpj))).toEqual(['A + B']);
-  });
-});

@@ -1,0 +1,150 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import {
+  dotted,
+  type ErasureDesk,
+  gaspar,
+  listed,
+  openErasureDesk,
+  osvaldo,
+} from '../../../test/erasure/erasure-desk.ts';
+import { exportNow } from '../../../test/services/export-now.ts';
+import { ingestEvents } from '../../../test/services/ingest-events.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
+import { createTag, loadTable } from '../../lake/lake.ts';
+import { register as modelCommands } from '../../models/cli.ts';
+import { register as access } from '../commands/access.ts';
+import type { Leftovers } from './outcome.ts';
+
+let desk: ErasureDesk;
+let pipelines: PipelineFixture;
+
+beforeAll(async () => {
+  desk = await openErasureDesk();
+  pipelines = await pipelineFixture(desk.db, { folder: desk.home });
+});
+afterAll(async () => {
+  await pipelines.close();
+  await desk.close();
+});
+
+it("erasure deletes a stream's events only if the declared field holds the CPF, and lists the other matches", async () => {
+  const cpf = '77100555590';
+  const [own, others] = [
+    `{"titular":{"cpf":"${cpf}"}}`,
+    `{"titular":{"cpf":"${osvaldo}"},"avalista":"${cpf}"}`,
+  ];
+  for (const stream of ['avais', 'avisos'])
+    await ingestEvents({ pool: desk.db, lake: pipelines.lake }, stream, '2024-01-10', [
+      ['a', own],
+      ['b', others],
+    ]);
+  expect((await desk.subjectReport(cpf)).lake.map(({ rows }) => rows)).toEqual([2, 2]);
+  expect(JSON.stringify(await desk.subjectReport(cpf))).not.toContain(osvaldo);
+  expect(await desk.erase(cpf)).toMatchObject({
+    exitCode: 1,
+    remaining: [
+      { place: 'lake bronze.avais', rows: 1 },
+      { place: 'lake bronze.avisos', rows: 2 },
+    ],
+  });
+  expect(await pipelines.rows('bronze.avais', 'documento')).toEqual([{ documento: others }]);
+});
+
+describe('personal data in the lake', () => {
+  const cpf = '01234567890';
+  const why = ({ remaining }: Leftovers) =>
+    Object.fromEntries(remaining.map((each) => [each.place, each.why]));
+
+  it('erasure keeps and lists lake data that is only masked, undeclared, within retention, under a legal hold or pinned by a tag', async () => {
+    const undeclared = await desk.loadCsv('outros.livre', `titular,n\n${cpf},1\n`, '--type', 'titular=long');
+    expect(undeclared.notices).toContainEqual(expect.stringContaining('CPFs in titular are not declared'));
+    expect((await desk.loadCsv('outros.mascara', `cpf,n\n${cpf},1\n`, '--personal', 'cpf')).notices).toEqual(
+      [],
+    );
+    await expect(desk.loadCsv('outros.erro', `cpf,n\n${cpf},1\n`, '--personal', 'cfp')).rejects.toThrow(
+      'no column cfp',
+    );
+    const contracts = `cpf,fim\n${cpf},2001-01-01\n${cpf},2999-01-01\n`;
+    await desk.loadCsv(
+      'outros.contratos',
+      contracts,
+      '--personal',
+      'cpf:delete',
+      '--retain',
+      'fim:30',
+      '--ground',
+      'Contrato',
+    );
+    await desk.loadCsv('outros.treino', `cpf,n\n${cpf},1\n`, '--personal', 'cpf:delete');
+    const snapshotId =
+      (await loadTable(pipelines.lake, 'outros.treino')).metadata['current-snapshot-id'] ?? '';
+    await createTag(pipelines.lake, 'outros.treino', { tag: 'modelo-a-1', snapshotId });
+    await desk.parts.store.store.put('migrate/erp/pessoas/1.copy', `1\t${dotted(cpf)}\n`);
+
+    await desk.db.query(
+      `INSERT INTO archive_areas (area_id, hold_reason, hold_since, hold_by) VALUES ('CRD01', 'P', now(), 'x')`,
+    );
+    const held = await desk.erase(cpf);
+    expect([held.lake.erased, why(held)['lake outros.contratos']]).toEqual([[], 'a legal hold']);
+    await desk.db.query('DELETE FROM archive_areas');
+
+    const answer = await desk.erase(cpf);
+    expect(answer.exitCode).toBe(1);
+    expect(why(answer)).toEqual({
+      'lake outros.contratos': 'its retention period ends on 2999-01-31',
+      'lake outros.livre': expect.stringContaining('the CPF is in titular'),
+      'lake outros.mascara': expect.stringContaining('no declaration'),
+      'lake outros.treino': expect.stringContaining('modelo-a-1'),
+      'store migrate/erp/pessoas/': expect.any(String),
+    });
+    expect(await desk.placesWith([cpf.slice(1), dotted(cpf)])).toEqual(listed(answer));
+    expect(await pipelines.rows('outros.contratos', 'fim::VARCHAR AS fim')).toEqual([{ fim: '2999-01-01' }]);
+  });
+
+  it('personal lake columns appear in the record of processing', async () => {
+    const record = await desk.run(access, 'access', 'record');
+    expect(record).toContain('| participantes.documento | erased |');
+    expect(record).toContain('| consorcio.consorciado.documento | kept |');
+    expect(record).toContain('| cpf | masked | delete | 30 days after fim | Contrato |');
+  });
+});
+
+describe('erasure and credit decisions', () => {
+  const request = async (applicationId: string, reason: string): Promise<void> => {
+    const as = await desk.token('CRD01', 'models:decide');
+    const { variables } = JSON.parse(await readFile(join(desk.home, 'models/giro.request.json'), 'utf8'));
+    const { body } = await desk.call<{ decisionId: string }>('POST', '/v1/models/giro/decisions', {
+      as,
+      body: { applicationId, variables },
+    });
+    const review = await desk.call('POST', `/v1/decisions/${body.decisionId}/review`, {
+      as,
+      body: { request: reason },
+    });
+    expect(review.status, review.text).toBeLessThan(300);
+  };
+
+  beforeAll(async () => {
+    await desk.run(modelCommands, 'model', 'new', 'giro', '--folder', join(desk.home, 'models'));
+    await desk.run(modelCommands, 'model', 'train', 'giro');
+    await desk.run(modelCommands, 'model', 'promote', 'giro', '1', '--reason', 'Primeira versão');
+  });
+
+  it('erasure keeps a credit decision, and lists every location where it contains the CPF', async () => {
+    const cpf = '52998224725';
+    await request(`p-${cpf}`, `Sou o titular do CPF ${dotted(cpf)}`);
+    await exportNow(desk);
+    const answer = await desk.erase(cpf);
+    expect(answer.exitCode).toBe(1);
+    expect(listed(answer)).toContain('lake gold.decisoes_credito');
+    expect(await desk.placesWith([cpf, dotted(cpf)])).toEqual(listed(answer));
+  });
+
+  it("erasure lists a credit decision's review that contains only the person's name", async () => {
+    await desk.apply({ people: [{ cpf: gaspar, name: 'Gaspar Fiador' }] });
+    await request('p-2', 'Pedido de Gaspar Fiador, por telefone');
+    expect(listed(await desk.erase(gaspar, '--dry-run'))).toContain('database revisoes_decisao.pedido');
+  });
+});
