@@ -29,3 +29,9 @@ it('reads the same number of rows during the freeze for a table of 1,000,000 as 
   );
   expect(large).toBe(small);
 });
+
+it('reads the same number of rows during the freeze for a table of 10,000 as for one of 1,000, and fewer than 200', async () => {
+  const [small, large] = [await measureFreeze(1_000), await measureFreeze(10_000)];
+  expect(large).toBe(small);
+  expect(small).toBeLessThan(200);
+});

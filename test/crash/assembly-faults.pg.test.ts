@@ -9,7 +9,7 @@ import { callbackUrl, decidable } from './decidable-orders.ts';
 import { type Ends, expectFinalizedOnce } from './invariants.ts';
 
 // Simulates crashes in-process: a job throws at random failpoints and is rerun, sometimes concurrently with a
-// duplicate. lost-machines.pg.test.ts kills real processes.
+// duplicate. lost-machines.crash.test.ts kills real processes.
 
 class Crash extends Error {}
 

@@ -118,7 +118,7 @@ const instrumentEventsOf = (before: Bank, after: Bank, step: Step): string[] => 
   ];
 };
 
-export const featuresOf = (story: Story): Set<string> => {
+const featuresOf = (story: Story): Set<string> => {
   const features = new Set<string>();
   for (const { rules } of Object.values(story.world))
     if (rules.some(({ template }) => template)) features.add('template');
@@ -131,4 +131,35 @@ export const featuresOf = (story: Story): Set<string> => {
   }
   if (isSignedBeforeTransfer(bank)) features.add('signature before a quota transfer');
   return features;
+};
+
+const features = [
+  ...['template', 'guarantor', 'branch', 'missing amount', 'role spelling', 'capital without a holder'],
+  ...['prohibition', 'lifted prohibition', 'binding needs', 'binding refusal'],
+  ...['clause in words', 'clause that adds signers', 'quorum through a holding', 'restricted holding'],
+  ...['quorum by sub-delegation', 'sub-delegation bound by its grant', 'over a ceiling', 'limit used up'],
+  ...['failed', 'needs_review', 'signed', 'withdrawn', 'put on hold', 'reopened', 'contradicted'],
+  ...['signature without power', 'signature reported after a change'],
+  ...[
+    'instrument dates',
+    'delegated instrument',
+    'revoked instrument',
+    'revoked grant',
+    'rule or approval of an instrument',
+  ],
+  ...[
+    'revoked now',
+    'revoked in the past',
+    'revocation undone',
+    'replacement',
+    'signature before a quota transfer',
+    'signature after a revocation',
+    'signature reported after a revocation',
+  ],
+];
+
+/** Returns the features that have an effect in fewer than `least` of the stories. */
+export const rareFeatures = (stories: Story[], least: number): string[] => {
+  const reached = stories.flatMap((story) => [...featuresOf(story)]);
+  return features.filter((feature) => reached.filter((one) => one === feature).length < least);
 };

@@ -1,9 +1,11 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { openModelDesk } from './compare.ts';
+import { rareFeatures } from './coverage.ts';
+import { storyOf } from './generate.ts';
 import { disagreements, seedsFrom } from './trial.ts';
 
 // A batch takes about a minute on an idle machine.
-const firstSeeds = Array.from({ length: 10 }, (_, n) => 1_000 + n * 100);
+const firstSeeds = [171, ...Array.from({ length: 10 }, (_, n) => 1_000 + n * 100)];
 
 test.each(firstSeeds)(
   'real orders agree with the reference model in 100 stories from seed %i',
@@ -13,3 +15,11 @@ test.each(firstSeeds)(
     expect((await disagreements(desk, seedsFrom(first, 100))).join('\n')).toBe('');
   },
 );
+
+// If a feature is too rare in these stories, make the generator produce it more often.
+test('each mandate feature has an effect in at least four of 99 consecutive stories', () => {
+  const drawn = Array.from({ length: 99 }, (_, n) => storyOf(172 + n));
+  const stories = drawn.map(({ story }) => story);
+  expect(rareFeatures(stories, 4)).toEqual([]);
+  expect(drawn.filter(({ unspecified }) => unspecified > 0).length).toBeLessThan(drawn.length / 10);
+});

@@ -74,7 +74,9 @@ export const disagreements = async (desk: ModelDesk, seeds: number[], reduced = 
   return reports;
 };
 
-/** `count` seeds from `first`, or those in LASTRO_MODEL_SEEDS, separated by commas. */
+/** The seeds in LASTRO_MODEL_SEEDS, separated by commas. They replace those of the tests. */
+export const chosenSeeds = process.env['LASTRO_MODEL_SEEDS']?.split(',').map(Number);
+
+/** `count` seeds from `first`, unless others were chosen. */
 export const seedsFrom = (first: number, count: number): number[] =>
-  process.env['LASTRO_MODEL_SEEDS']?.split(',').map(Number) ??
-  Array.from({ length: count }, (_, n) => first + n);
+  chosenSeeds ?? Array.from({ length: count }, (_, n) => first + n);

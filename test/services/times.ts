@@ -1,6 +1,5 @@
-/**
- * Returns the number of property test runs: `long` in the crash suite (`npm run test:crash`), otherwise
- * `everyday`.
- */
-export const times = (everyday: number, long: number): number =>
-  process.env['LASTRO_TEST_SUITE'] === 'crash' ? long : everyday;
+/** Whether this is the long suite, `npm run test:crash`. */
+export const isCrashSuite = process.env['LASTRO_TEST_SUITE'] === 'crash';
+
+/** Returns the number of property test runs: `long` in the crash suite, otherwise `everyday`. */
+export const times = (everyday: number, long: number): number => (isCrashSuite ? long : everyday);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { isCrashSuite } from '../services/times.ts';
 import { jsonOutput } from './json-output.ts';
 import { checkout, generate, parts, readSurfaceFile, releases } from './surface.ts';
 
@@ -6,11 +7,9 @@ import { checkout, generate, parts, readSurfaceFile, releases } from './surface.
 const exceptions = readSurfaceFile('exceptions.json') as { reason: string; breaks: string[] }[];
 const accepted = new Set(exceptions.flatMap(({ breaks }) => breaks));
 
-const generated = new Map();
-const liveOf = (part) => {
-  if (!generated.has(part)) generated.set(part, generate(part, checkout).then(JSON.parse));
-  return generated.get(part);
-};
+// Generating the surface takes half a minute, and `npm run check` already verifies that `current/` is up to date.
+const liveOf = async (part) =>
+  isCrashSuite ? JSON.parse(await generate(part, checkout)) : readSurfaceFile('current', part.file);
 
 /** Commands whose JSON has no static type, and what guards it instead. */
 const untypedJson = {

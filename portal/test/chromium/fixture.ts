@@ -13,6 +13,7 @@ import { order as oldOrder } from '../../../test/archive/test-archive.ts';
 import { openChromium } from '../../../test/services/chromium.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../../test/services/desk.ts';
+import { isCrashSuite } from '../../../test/services/times.ts';
 
 /** The trust store, which is read at the first check of a PDF. */
 export const trustFile = join(tmpdir(), `lastro-portal-trust-${process.pid}.pem`);
@@ -211,7 +212,7 @@ const looks: readonly Look[] = [
   { width: narrow, colorScheme: 'light' },
   { width: wide, colorScheme: 'dark' },
 ];
-let turn = 0;
+let calls = 0;
 
 /** Returns how many pixels the page overflows its window horizontally. */
 const overhang = (): Promise<number> =>
@@ -258,13 +259,10 @@ const badlyWritten = (): Promise<string[]> =>
     return found;
   });
 
-/** Returns the WCAG 2.2 AA violations that axe finds, plus any horizontal overflow and divided words. */
-const wrong = async ({ width, colorScheme }: Look): Promise<string[]> => {
-  await page.setViewportSize({ width, height: 800 });
-  await page.emulateMedia({ colorScheme });
-  await page.locator(`html[data-mantine-color-scheme=${colorScheme}]`).waitFor({ state: 'attached' });
+/** Returns the WCAG 2.2 AA violations that axe finds. */
+const violations = async (): Promise<string[]> => {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe);
-  const found = await page.evaluate(async () => {
+  return page.evaluate(async () => {
     const { axe } = window as unknown as { axe: typeof import('axe-core') };
     const { violations } = await axe.run(window.document, {
       runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
@@ -273,6 +271,14 @@ const wrong = async ({ width, colorScheme }: Look): Promise<string[]> => {
     });
     return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 160)}`));
   });
+};
+
+/** Returns any horizontal overflow and divided words, and optionally what axe finds. */
+const wrong = async ({ width, colorScheme }: Look, withAxe: boolean): Promise<string[]> => {
+  await page.setViewportSize({ width, height: 800 });
+  await page.emulateMedia({ colorScheme });
+  await page.locator(`html[data-mantine-color-scheme=${colorScheme}]`).waitFor({ state: 'attached' });
+  const found = withAxe ? await violations() : [];
   const excess = await overhang();
   if (excess > 0) found.push(`${excess} too wide`);
   found.push(...(await badlyWritten()));
@@ -281,13 +287,15 @@ const wrong = async ({ width, colorScheme }: Look): Promise<string[]> => {
 
 /**
  * Returns the page's accessibility violations. Calls alternate between a narrow dark window and a wide light
- * one; the `crash` suite checks all four combinations.
+ * one, and run axe, which is slow, on two calls in four. The `crash` suite runs it on every call, in all four
+ * combinations.
  */
 export const inaccessible = async (): Promise<string[]> => {
-  turn = 1 - turn;
+  const withAxe = isCrashSuite || calls % 4 < 2;
+  const turn = ++calls % 2;
   const found: string[] = [];
-  for (const look of process.env['LASTRO_TEST_SUITE'] === 'crash' ? looks : looks.slice(turn, turn + 1))
-    found.push(...(await wrong(look)));
+  for (const look of isCrashSuite ? looks : looks.slice(turn, turn + 1))
+    found.push(...(await wrong(look, withAxe)));
   await page.setViewportSize({ width: wide, height: 800 });
   return found;
 };

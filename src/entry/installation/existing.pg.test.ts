@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runInFolder } from '../../../test/services/in-folder.ts';
+import { isCrashSuite } from '../../../test/services/times.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { type EmbeddedPostgres, startEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
@@ -153,9 +154,12 @@ describe('commands in a subfolder of an installation', () => {
     expect(await readdir(join(project, '.lastro'))).toContain('.gitignore');
   });
 
-  it("every command run in a subfolder uses the parent folder's installation", async () => {
+  it("commands run in a subfolder use the parent folder's installation", async () => {
     const wrong: string[] = [];
-    for (const command of commands) {
+    const sample = commands.filter((command) =>
+      /^(access .*|audit verify|sql|.* list)$/.test(commandPath(command)),
+    );
+    for (const command of isCrashSuite ? commands : sample) {
       const path = commandPath(command);
       // Skip commands that start other programs or call public APIs. They find the installation in the same
       // way as the rest.

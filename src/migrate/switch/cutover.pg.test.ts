@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { StandInError } from '../../../sandbox/sqlserver/errors.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
-import { measureFreeze, withCutover } from '../../../test/services/cutover.ts';
+import { withCutover } from '../../../test/services/cutover.ts';
 import { register } from '../cli.ts';
 import { readMigration } from '../view.ts';
 
@@ -115,12 +115,6 @@ describe('the freeze', () => {
         { nome: 'Ana' },
       ]);
     }));
-
-  it('reads the same number of rows during the freeze for a table ten times as large', async () => {
-    const [small, large] = [await measureFreeze(1_000), await measureFreeze(10_000)];
-    expect(large).toBe(small);
-    expect(small).toBeLessThan(200);
-  });
 
   it('refuses a cutover from a replica, but copies it without change tracking', () =>
     withCutover(tracked, async ({ server, migrate, plan, cutover }) => {

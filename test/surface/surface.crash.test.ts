@@ -1,0 +1,2 @@
+// Runs the same tests on the surface as generated from the code, instead of the files in surface/current.
+import './surface.test.ts';
