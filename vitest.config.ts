@@ -39,6 +39,7 @@ export default defineConfig({
     include,
     exclude: ['**/node_modules/**', ...(excluded ?? []).map(filesOf)],
     globalSetup: [suite === 'package' ? 'test/package/setup.ts' : 'test/services/run-setup.ts'],
+    setupFiles: excluded ? ['test/services/file-setup.ts'] : [],
     // Far more than any test needs: the limit is for tests that hang, not for machines that are busy.
     testTimeout: excluded ? 180_000 : 1_800_000,
     hookTimeout: suite === 'package' ? 1_200_000 : 180_000,

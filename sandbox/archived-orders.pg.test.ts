@@ -23,7 +23,7 @@ const options = { count: 1_010, months: 2, areas: 2, hostileEvery: 101 };
 beforeAll(async () => {
   [first, second] = [await openCommandDeps(), await openCommandDeps()];
   await makeArchivedOrders(first.deps, options);
-}, 60_000);
+});
 afterAll(async () => {
   await first.fixture.close();
   await second.fixture.close();

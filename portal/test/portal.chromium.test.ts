@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { chromiumMissing } from '../../test/services/chromium.ts';
+import { avoidMidnight } from '../../test/services/midnight.ts';
 import { companyTests } from './chromium/companies.ts';
 import { dataTests } from './chromium/data.ts';
 import { failureTests } from './chromium/failures.ts';
@@ -30,6 +31,9 @@ import { signedPdfTests } from './chromium/signed-pdf.ts';
 import { workListTests } from './chromium/worklist.ts';
 
 const missing = chromiumMissing();
+
+// This file takes minutes, so a check before its first test is not enough.
+beforeEach(avoidMidnight);
 
 describe.skipIf(missing !== undefined)(
   `the portal in Chromium${missing ? `: left out, ${missing}` : ''}`,

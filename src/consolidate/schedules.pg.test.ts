@@ -100,9 +100,7 @@ describe('scheduled consolidation runs', () => {
       );
 
     await start();
-    await expect
-      .poll(jobs.overview, { timeout: 20_000 })
-      .toContainEqual(expect.objectContaining({ deferred: 1, active: 0 }));
+    await expect.poll(jobs.overview).toContainEqual(expect.objectContaining({ deferred: 1, active: 0 }));
     expect(await states()).toEqual([]);
 
     await start();
@@ -121,5 +119,5 @@ describe('scheduled consolidation runs', () => {
     expect(await states()).toEqual(['done 1']);
     if (taken.acquired) await releaseLease(database.pool, taken.lease);
     delete process.env.DATABASE_URL;
-  }, 180_000);
+  });
 });

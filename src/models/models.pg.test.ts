@@ -151,9 +151,7 @@ describe('credit decisions', () => {
     const newest = async () =>
       (await call<{ messages: object[] }>('GET', '/v1/messages', 'orders:read')).body.messages.at(-1);
     // A message appears only after all older transactions end, including those of other tests on this server.
-    await expect
-      .poll(newest, { timeout: 20_000 })
-      .toMatchObject({ type: 'credit.decided', decisionId, applicationId: 'p-1' });
+    await expect.poll(newest).toMatchObject({ type: 'credit.decided', decisionId, applicationId: 'p-1' });
   });
 
   test('rejects missing variables, values of the wrong type and unstorable text', async () => {

@@ -73,7 +73,7 @@ it('defers a run while the pipeline is leased, then refreshes gold in a separate
   const lease = { name: 'pipeline/contas', holder: 'somebody', ttlMs: 60_000 };
   const taken = await acquireLease(database.pool, lease);
   await start();
-  await expect.poll(jobs.overview, { timeout: 20_000 }).toContainEqual({
+  await expect.poll(jobs.overview).toContainEqual({
     queue: 'pipeline',
     waiting: 0,
     deferred: 1,
@@ -86,7 +86,7 @@ it('defers a run while the pipeline is leased, then refreshes gold in a separate
     .poll(runs, { timeout: 60_000 })
     .toEqual(['gold total done schedule', 'pipeline contas done schedule']);
   expect(incidents).toEqual([]);
-}, 120_000);
+});
 
 it('reports a failed blocking check in the run record and in the incident', async () => {
   rows = [{ id: 1, valor: -5 }];
@@ -98,4 +98,4 @@ it('reports a failed blocking check in the run record and in the incident', asyn
   const [run] = await listRuns(database.pool);
   expect(run).toMatchObject({ state: 'failed', error: expect.stringMatching(said) });
   expect(incidents[0]).toContain(`Pipeline contas failed: ${run?.error}`);
-}, 120_000);
+});

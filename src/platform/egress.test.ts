@@ -86,13 +86,13 @@ it('the proxy is asked to connect only to the address that the DNS lookup allowe
   vi.stubEnv('HTTP_PROXY', proxy.url);
   const lookup: LookupFunction = (host, _, callback) =>
     host === 'hook.example' ? callback(null, '203.0.113.7', 4) : callback(new Error('not public'), '', 4);
-  const dispatcher = closing.adopt(new Agent({ connect: openEgress({ lookup, timeout: 200 }) }), (one) =>
+  const dispatcher = closing.adopt(new Agent({ connect: openEgress({ lookup, timeout: 1_500 }) }), (one) =>
     one.destroy(),
   );
   const ask = async (host: string) => (await request(`http://${host}/`, { dispatcher })).body.text();
   expect(await ask('hook.example')).toBe('here');
   // The timeout applies only to connecting, so the connection still works after it.
-  await sleep(300);
+  await sleep(1_600);
   expect(await ask('hook.example')).toBe('here');
   await expect(ask('intranet.example')).rejects.toThrow('not public');
   expect(proxy.asked.map(({ to }) => to)).toEqual(['203.0.113.7:80']);

@@ -56,7 +56,7 @@ describe('report runs', () => {
   it('cancels the report exactly once when its run is cancelled', async () => {
     const id = await fixture.place('client', 'ord-1');
     const { run, ended } = await endless(id);
-    await expect.poll(async () => (await reportOf(id)).progress?.rows, { timeout: 5_000 }).toBe(3);
+    await expect.poll(async () => (await reportOf(id)).progress?.rows).toBe(3);
     await cancelRun(fixture.deps.db, run.runId, 'ana@night');
     await ended;
     expect(await reportOf(id)).toMatchObject({ status: 'cancelled', execution: 1 });

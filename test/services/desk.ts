@@ -13,6 +13,7 @@ import { startWorker } from '../../src/entry/worker.ts';
 import type { OrderView } from '../../src/orders/view/view.ts';
 import type { PartnersDeps } from '../../src/partners/partners.ts';
 import { parseConfig } from '../../src/platform/config.ts';
+import type { Jobs } from '../../src/platform/jobs/jobs.ts';
 import type { ReportMaker } from '../../src/reports/reports.ts';
 import { assertDocumented } from './documented-response.ts';
 import { type TestDatabase, testDatabase } from './postgres.ts';
@@ -76,6 +77,18 @@ export const isWaiting = ({ waiting }: OrderView): boolean => waiting !== null;
  */
 const issuerHome = join(tmpdir(), `lastro-issuer-${process.pid}`);
 
+/**
+ * Ignores hourly and daily schedules, so that retention and maintenance do not change a test's data at certain
+ * times of day. Also ignores the schedule that would start every bundled pipeline in its own process.
+ */
+const withMinuteSchedulesOnly = (jobs: Jobs): Jobs => ({
+  ...jobs,
+  schedule: async (schedule) => {
+    if (schedule.cron === '* * * * *' && schedule.queue.name !== 'pipelines_due')
+      await jobs.schedule(schedule);
+  },
+});
+
 export const openDesk = async ({
   env = {},
   worker = true,
@@ -109,9 +122,7 @@ export const openDesk = async ({
   opened.defer(all.close);
   const parts = maker ? { ...all, reports: { ...all.reports, maker } } : all;
   const work = async (): Promise<() => Promise<void>> => {
-    const { close } = await startWorker(parts);
-    // Otherwise every bundled pipeline would start in its own process at the next full minute.
-    await parts.jobs.unschedule('pipelines_due', '');
+    const { close } = await startWorker({ ...parts, jobs: withMinuteSchedulesOnly(parts.jobs) });
     return close;
   };
   if (worker) opened.defer(await work());

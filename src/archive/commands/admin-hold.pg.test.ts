@@ -36,4 +36,4 @@ it('hold without --reason or --release warns that it changed nothing, and says w
 
   expect((await archive('hold', 'CRD01', '--release')).stderr).toBe('');
   expect((await archive('area', 'CRD01')).stderr).toBe('');
-}, 60_000);
+});

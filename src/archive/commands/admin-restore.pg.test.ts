@@ -52,7 +52,7 @@ const createTable = async (TableName: string): Promise<void> => {
     }),
   );
   const status = async () => (await client.send(new DescribeTableCommand({ TableName }))).Table?.TableStatus;
-  await expect.poll(status, { timeout: 30_000 }).toBe('ACTIVE');
+  await expect.poll(status).toBe('ACTIVE');
 };
 
 /** Writes orders, given as their versions by id, and archives them. */
@@ -95,14 +95,14 @@ it("restores only a table's own orders and versions, and reports the others", as
   expect(await versionsIn('second')).toEqual({ b1: 1, both: 1 });
   expect(JSON.parse(stdout)).toEqual({ restored: 2, 'of another table': 1 });
   expect(stderr).toContain('1 order archived from table first was left out; --from-table first restores it');
-}, 60_000);
+});
 
 it('restores the orders of all tables into a new table', async () => {
   await archiveTwoTables();
   await createTable('empty');
   await archive('empty', 'restore', '--area', 'CRD01');
   expect(await versionsIn('empty')).toEqual({ a1: 1, b1: 1, both: 2 });
-}, 60_000);
+});
 
 it("restores another table's orders with --from-table", async () => {
   await archiveTwoTables();
@@ -111,14 +111,14 @@ it("restores another table's orders with --from-table", async () => {
   );
   await archive('second', 'restore', '--area', 'CRD01', '--from-table', 'first');
   expect(await versionsIn('second')).toEqual({ a1: 1, both: 2 });
-}, 60_000);
+});
 
 it("restores another table's order by its id, with a warning", async () => {
   await archiveTwoTables();
   const { stderr } = await archive('second', 'restore', '--order', 'a1', '--order', 'both');
   expect(await versionsIn('second')).toEqual({ a1: 1, both: 1 });
   expect(stderr).toBe('a1: archived from table first, not from second\n');
-}, 60_000);
+});
 
 it('restores the newest versions into either table after a batch was reassigned to a copy of the table', async () => {
   for (const table of ['first', 'copy']) await createTable(table);
@@ -129,4 +129,4 @@ it('restores the newest versions into either table after a batch was reassigned 
     await archive(table, 'restore', '--area', 'CRD01');
     expect(await versionsIn(table)).toEqual({ o1: 1, o2: 2 });
   }
-}, 60_000);
+});

@@ -27,7 +27,7 @@ beforeAll(async () => {
   });
   deps = { lake, session, files, pool: fixture.database.pool, fence: 'none' };
   await makeArchivedOrders(deps, { count: 120, months: 3, areas: 3, hostileEvery: 7 });
-}, 60_000);
+});
 
 afterAll(() => fixture.close());
 

@@ -67,7 +67,7 @@ describe('SQL model refresh', () => {
     await fixture.run({ domains: [{ ...wider, hash: 'another' }] });
     const wide = (await fixture.rows('kconnect.simple')).map(({ n, v, size }) => `${n} ${v} ${size}`);
     expect(wide.sort()).toEqual(['1 a 15', '3 d 15', '4 e 15', '9007199254740993 b 30']);
-  }, 60_000);
+  });
 
   it('reports a failed test, key or query and leaves that model unchanged, while events and other models are committed', async () => {
     await fixture.put('a.json', '{"n":1,"v":"bad"}');
@@ -90,7 +90,7 @@ describe('SQL model refresh', () => {
     expect(await fixture.rows()).toHaveLength(2);
     expect(await fixture.rows('kconnect.fine')).toHaveLength(1);
     expect(await fixture.rows('kconnect.simple')).toHaveLength(0);
-  }, 60_000);
+  });
 });
 
 it('keeps one stale mark per day for a model omitted from runs, and catches up when a run includes it', async () => {
@@ -151,5 +151,5 @@ describe('rollback', () => {
     );
     await rollbackRun({ ...fixture.deps, domains: [wider] }, { runId: next.runId });
     expect((await fixture.rows('kconnect.simple')).map((row) => [row.n, row.size])).toEqual([[1n, 15n]]);
-  }, 60_000);
+  });
 });

@@ -122,7 +122,7 @@ describe('quarantine', () => {
     await rollbackRun(fixture.deps, { runId: inOther.runId });
     expect(await fixture.rows(other)).toEqual([]);
     expect(await fixture.rows()).toHaveLength(4);
-  }, 60_000);
+  });
 });
 
 describe('table lease', () => {

@@ -129,4 +129,4 @@ it("accepts the manifest that the production guide's command generates for a fol
     },
   );
   expect(stdout).toMatch(/ok +partners +companies/);
-}, 60_000);
+});

@@ -170,15 +170,15 @@ it("refreshes Hive manifests in the worker's minute job, including commits of ki
   await keptTable(kept.lake, 'desk.minutes');
   await addRow(kept.lake, 'desk.minutes');
   await minute();
-  await expect.poll(shown, { timeout: 30_000 }).toBe(1);
+  await expect.poll(shown).toBe(1);
   // A process that dies never closes its lake.
   const killed = await open();
   await addRow(killed.lake, 'desk.minutes');
   await minute();
-  await expect.poll(shown, { timeout: 30_000 }).toBe(2);
+  await expect.poll(shown).toBe(2);
   await jobs.close();
   await worker.close();
-}, 90_000);
+});
 
 it('keeps Hive manifests current under concurrent publishers, and continues after one table fails', async () => {
   await keptTable(test.lake, 'desk.busy');
@@ -219,4 +219,4 @@ it('keeps Hive manifests current under concurrent publishers, and continues afte
   asked.splice(0);
   await counting([table]);
   expect(asked).toEqual([]);
-}, 60_000);
+});

@@ -73,7 +73,7 @@ describe('the Glue catalog mirror', () => {
     expect((await other.mirror.publishAll(lake.warehouse)).published).toEqual(['m.b']);
     expect((await to.load({ namespace: 'm', name: 'b' }))?.metadataLocation).toBe(metadataLocation);
     expect(await other.mirror.publishAll(lake.warehouse)).toEqual({ published: [], removed: [] });
-  }, 60_000);
+  });
 
   it('removes entries of its own tables that were dropped, and no others', async () => {
     const { lake, publishChanged, to } = open();

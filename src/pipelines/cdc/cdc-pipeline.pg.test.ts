@@ -17,7 +17,7 @@ let fixture: PipelineFixture;
 beforeAll(async () => {
   [database, source] = await Promise.all([testDatabase(), startLogicalPostgres()]);
   fixture = await pipelineFixture(database.pool);
-}, 60_000);
+});
 
 afterAll(async () => {
   await fixture.close();
@@ -121,7 +121,7 @@ it('replicates the rows, updates and deletes of a PostgreSQL table exactly once 
       ({ motivo }) => motivo === 'removida',
     ),
   ).toHaveLength(5);
-}, 120_000);
+});
 
 it('reports the WAL retained by an unread slot in the status, metrics and alerts', async () => {
   const env = { SOURCE_URL: source.url };

@@ -11,7 +11,7 @@ type Row = Record<string, unknown> & { _op?: string; _lsn?: string; _seq?: numbe
 let source: LogicalPostgres;
 beforeAll(async () => {
   source = await startLogicalPostgres({ max_slot_wal_keep_size: '48MB', wal_sender_timeout: '60s' });
-}, 120_000);
+});
 afterAll(() => source.close());
 
 const env = (): NodeJS.ProcessEnv => ({ SOURCE_URL: source.url });
@@ -242,7 +242,7 @@ describe('pgLogicalSource', () => {
       { numRuns: 6 },
     );
     await dropSlot();
-  }, 60_000);
+  });
 });
 
 describe('replication slot', () => {
@@ -265,7 +265,7 @@ describe('replication slot', () => {
     await source.run('CHECKPOINT');
     await expect(readWindow(from, second.watermark)).rejects.toThrow(/invalidated it/);
     await dropSlot();
-  }, 60_000);
+  });
 
   it('needs only the REPLICATION and SELECT privileges', async () => {
     await source.run(

@@ -49,7 +49,7 @@ beforeAll(async () => {
   await call('new', 'rates');
   await edit("from: '2024-01-01'", "from: '2024-01-01', catchUpSpan: 100, requestSpan: 200");
   await call('run', 'rates', '--limit', '1', '--layer', 'silver');
-}, 120_000);
+});
 
 afterAll(async () => {
   server.close();
@@ -57,7 +57,7 @@ afterAll(async () => {
   await rm(home, { recursive: true, force: true });
 });
 
-describe('pipeline run --dry-run', { timeout: 120_000 }, () => {
+describe('pipeline run --dry-run', () => {
   it('previews only the first windows with --limit', async () => {
     const all = await preview();
     expect(all?.windows.length).toBeGreaterThan(2);

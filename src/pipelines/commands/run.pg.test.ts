@@ -87,7 +87,7 @@ describe('lastro pipeline', () => {
       windows: [{ state: 'done', report: { added: 2, quarantined: 0 } }],
       gold: [{ gold: 'rates_mensal', state: 'done', rows: 1 }],
     });
-  }, 120_000);
+  });
 
   it('shows a quarantined row with its response, and replays it once after the contract is fixed', async () => {
     rates = { ...rates, '2024-01-03': '5.1234567' };
@@ -128,7 +128,7 @@ describe('lastro pipeline', () => {
     expect(await json('diff', 'rates', '--gold', 'rates_mensal')).toMatchObject({
       difference: { changed: 1 },
     });
-  }, 120_000);
+  });
 
   it('rolls back silver and its watermark, reports the holes, and reloads them with --refill', async () => {
     const [status] = await json<{ lastRuns: { runId: string }[] }[]>('status', 'rates');
@@ -156,7 +156,7 @@ describe('lastro pipeline', () => {
       { windows: [{ state: 'done', report: { added: 3 } }] },
     ]);
     expect((await call('status', 'rates')).stdout).toContain('0 holes');
-  }, 120_000);
+  });
 
   it('shows the lineage of a gold table as text and as OpenLineage events', async () => {
     expect((await call('lineage', 'gold.rates_mensal')).stdout).toContain('silver.rates');
@@ -209,7 +209,7 @@ describe('lastro pipeline', () => {
     await writeFile(join(folder(), 'nothing.ts'), mended);
     expect((await json<{ name?: string }[]>('list')).map(({ name }) => name)).toContain('nothing');
     await Promise.all(Object.keys(broken).map((name) => rm(join(folder(), name))));
-  }, 120_000);
+  });
 
   it('explains the expected arguments on invalid usage', async () => {
     await expect(call('run')).rejects.toThrow('--all');

@@ -127,7 +127,7 @@ describe('Banco Central, SGS', () => {
     });
     const selic = await fixture.rows('gold.selic_acumulada');
     expect(Number(find(selic, 'mes', '2021-12-01')?.['acumulada_no_ano'])).toBeCloseTo(4.39, 2);
-  }, 60_000);
+  });
 
   it('treats a 404 as an empty range, and keeps the history of a restated value', async () => {
     // On New Year's Day, series 11 returns 404 and series 433 has its monthly value.
@@ -323,7 +323,7 @@ describe('IBGE and BrasilAPI', () => {
       { state: 'failed', error: expect.stringContaining('1 of 1 rows go to quarantine') as string },
     ]);
     expect(await fixture.rows('silver.feriados_uf', 'uf')).toHaveLength(4);
-  }, 60_000);
+  });
 
   it('keeps leading zeros in the ISPB, and banks without a code', async () => {
     const banks = unlimited(brasilapiBancos);

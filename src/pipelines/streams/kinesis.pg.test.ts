@@ -89,7 +89,7 @@ it('reads each event once and keeps the order per key across shard splits and me
     const numbers = Array.from({ length: 25 }, (_, n) => keys.indexOf(key) + n * keys.length);
     expect(ofKey.map(({ n }) => n)).toEqual(numbers);
   }
-}, 60_000);
+});
 
 it('resumes at the same position after an expired iterator or throttling', async () => {
   await kinesis.createStream('busy', 2);

@@ -41,4 +41,4 @@ it('a warm process is reused with fresh definitions and environment, until a com
   const second = await seen('timer');
   expect(second.pid).not.toBe(pid);
   expect(() => process.kill(second.pid, 0)).toThrow('ESRCH');
-}, 60_000);
+});

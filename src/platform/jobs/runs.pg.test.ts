@@ -68,7 +68,7 @@ const start = (table: string): Promise<void> =>
   retryOf(idle)({ pool: database.pool, jobs }, { ...ended, input: { table } }, 'ana');
 const ended = { runId: 'run_0', state: 'done', input: null } as unknown as Run;
 const settled = async (subject: string, state: string): Promise<Run> => {
-  await expect.poll(async () => (await runsOf(subject))[0]?.state, { timeout: 20_000 }).toBe(state);
+  await expect.poll(async () => (await runsOf(subject))[0]?.state).toBe(state);
   return (await runsOf(subject))[0] ?? expect.unreachable();
 };
 
@@ -101,7 +101,7 @@ it('cancels a running run without opening an incident', async () => {
 
 it('opens no incident if a run is interrupted by worker shutdown', async () => {
   await start('stopped');
-  await expect.poll(async () => (await jobs.overview())[0]?.dead, { timeout: 20_000 }).toBe(1);
+  await expect.poll(async () => (await jobs.overview())[0]?.dead).toBe(1);
   expect(incidents).toEqual([]);
 });
 

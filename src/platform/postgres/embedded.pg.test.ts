@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import pg from 'pg';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { copyTemplateCluster } from '../../../test/services/template-cluster.ts';
 import { ExpectedError } from '../cli/errors.ts';
 import type { EmbeddedPostgres } from './embedded.ts';
@@ -18,9 +18,6 @@ import { boundLog, cluster, findServer, makeDatabaseFolder } from './embedded-cl
 
 const run = promisify(execFile);
 const holder = fileURLToPath(new URL('../../../test/services/hold-postgres.ts', import.meta.url));
-
-// Each test starts servers, and a machine may be busy.
-vi.setConfig({ testTimeout: 90_000 });
 
 let folder: string;
 let home: string;

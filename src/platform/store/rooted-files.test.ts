@@ -120,4 +120,4 @@ it('never reads outside the root while a parent folder is repeatedly swapped for
   } catch {
     // The thread was stopped while the folder had its original name.
   }
-}, 90_000);
+});

@@ -116,7 +116,7 @@ it('retries throttling, server errors, resets and truncated responses, then repo
   expect(failures.get('always')).toMatch(
     /could not read "always" from s3:\/\/lastro-test\/in in 6 attempts: .*503 SlowDown/,
   );
-}, 60_000);
+});
 
 it('reports objects that changed since the listing, are missing or are denied', async () => {
   const etag = '"0123456789abcdef0123456789abcdef"';

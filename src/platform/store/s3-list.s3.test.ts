@@ -65,4 +65,4 @@ it('retries a page that is throttled, reset or truncated', async () => {
   await close();
   server.closeAllConnections();
   server.close();
-}, 30_000);
+});

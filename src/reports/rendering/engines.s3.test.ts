@@ -24,7 +24,7 @@ let rows: SourceRow[];
 beforeAll(async () => {
   fixture = await openReportEngineFixture();
   rows = await fixture.rows();
-}, 60_000);
+});
 afterAll(() => fixture.close());
 beforeEach(() => {
   fixture.trino.requests.splice(0);
@@ -146,11 +146,11 @@ describe.each(emulatedEngines.slice(0, 2))('a report on %s', (name, open) => {
       area,
       { signal: stop.signal },
     );
-    await expect.poll(() => statements().length, { timeout: 20_000 }).toBe(1);
+    await expect.poll(() => statements().length).toBe(1);
     stop.abort(new Error('cancelled'));
     await expect(cancelled).rejects.toThrow('cancelled');
     const ended = isTrino ? fixture.trino.cancelled : fixture.athena.stopped;
-    await expect.poll(() => ended.length, { timeout: 20_000 }).toBe(1);
+    await expect.poll(() => ended.length).toBe(1);
     expect(await left()).toEqual([]);
   });
 });

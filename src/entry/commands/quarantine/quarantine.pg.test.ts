@@ -76,7 +76,7 @@ beforeAll(async () => {
   );
   await createTable(lake, 'app.health_quarantine', { columns: [{ name: 'patient', type: 'string' }] });
   await close();
-}, 180_000);
+});
 
 afterEach(() => {
   process.exitCode = undefined;
@@ -172,4 +172,4 @@ it('replays consolidations and pipelines, and explains what to do for the other 
     ['stream', 1],
     ['pipeline', 1],
   ]);
-}, 120_000);
+});

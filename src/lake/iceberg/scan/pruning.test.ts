@@ -164,5 +164,5 @@ describe('file pruning', () => {
     );
     // Some files must be pruned, or the property would hold trivially.
     expect(left).toBeGreaterThan(50);
-  }, 60_000);
+  });
 });

@@ -1,0 +1,8 @@
+/** Runs before each file of `npm test`, so that its result depends neither on chance nor on the time of day. */
+import fc from 'fast-check';
+import { avoidMidnight } from './midnight.ts';
+
+// The seed of property tests that do not name their own.
+fc.configureGlobal({ seed: Number(process.env['LASTRO_TEST_SEED'] ?? 1) });
+
+await avoidMidnight();
