@@ -29,9 +29,6 @@ export type Forecast =
       context?: Record<string, unknown>;
     };
 
-/** Maximum number of dates examined per case, far more than any real company has. */
-const MAX_DATES = 1_000;
-
 /**
  * Forecasts when a case loses quorum, why, and how to restore it, by deciding it at `from` and at each
  * relevant date within `days` 24-hour days. Only the time varies; operator statuses and used amounts stay as
@@ -47,7 +44,7 @@ export const forecast = (input: QuorumInput, { from, days }: { from: string; day
   let lost: { at: string; decision: Decision; causes: LossCause[] } | undefined =
     now.verdict === 'quorum' ? undefined : { at: from, decision: now, causes: [] };
   let regainedAt: string | null = null;
-  for (let count = 0; count < MAX_DATES && before.stableUntil !== null; count++) {
+  while (before.stableUntil !== null) {
     const at = before.stableUntil;
     if (compareTexts(at, horizon) > 0) break;
     const decision = decideAt(at);
