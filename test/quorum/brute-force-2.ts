@@ -281,11 +281,12 @@ const rulesOf = ({ input, at }: World, party: string | undefined): Rule[] =>
     return (minCents ?? 0) <= amount && (typeof maxCents !== 'number' || amount < maxCents);
   });
 
-const holds = (world: World, id: string, reading: Reading): boolean | null => {
-  const fact = world.input.facts?.find((one) => one.id === id);
-  if (fact?.holds === null && (reading.facts || isDone(world, { fact: id }))) return true;
-  return fact?.holds ?? null;
-};
+/** What is on record about a fact. From its `to` on, nothing is. */
+const recorded = ({ input, at }: World, id: string): boolean | null =>
+  input.facts?.find((one) => one.id === id && at < endOf(one.to))?.holds ?? null;
+
+const holds = (world: World, id: string, reading: Reading): boolean | null =>
+  recorded(world, id) ?? (reading.facts || isDone(world, { fact: id }) ? true : null);
 
 const prohibition = (
   world: World,
@@ -509,7 +510,9 @@ const nearestOf = (
         return reason.code === 'unconfirmed' ? [{ person, action: 'confirm_membership', group }] : [];
       }),
     ),
-    ...(world.input.facts ?? []).filter((fact) => fact.holds === null).map(({ id }) => ({ fact: id })),
+    ...(world.input.facts ?? [])
+      .filter(({ id }) => recorded(world, id) === null)
+      .map(({ id }) => ({ fact: id })),
     ...people.flatMap(({ id: person, reasons }) =>
       reasons.flatMap((reason): Repair[] => {
         if ('reservation' in reason) {
@@ -554,6 +557,7 @@ const nextDate = ({ input, at }: World): string | null => {
   const later = [...members, ...input.rules, ...reserved]
     .flatMap(({ from, to }) => [from, to])
     .concat(members.map(({ extension }) => extension?.to))
+    .concat((input.facts ?? []).map(({ to }) => to))
     .flatMap((date) => (typeof date === 'string' ? [Date.parse(date)] : []))
     .filter((date) => date > at);
   if (later.length === 0) return null;

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { QuorumInput, QuorumOutput } from '../../src/quorum/contract.ts';
 import { parseInput } from '../../src/quorum/input/parse.ts';
 import { newRandom } from './random.ts';
-import { randomCase2 } from './random-case-2.ts';
+import { randomCase2, withExpiringFacts } from './random-case-2.ts';
 
 /** A field in which two deciders differ over one case. */
 export type Disagreement = { seed: number; field: string; one: unknown; other: unknown; input: QuorumInput };
@@ -11,7 +11,8 @@ type Decider = (input: QuorumInput) => Partial<QuorumOutput>;
 
 /** Returns the random case of a seed, and throws if it is invalid. */
 export const caseOf = (seed: number): QuorumInput => {
-  const parsed = parseInput(JSON.stringify(randomCase2(newRandom(seed))));
+  const random = newRandom(seed);
+  const parsed = parseInput(JSON.stringify(withExpiringFacts(random, randomCase2(random))));
   if (!parsed.ok) throw new Error(`seed ${seed} makes no valid case: ${JSON.stringify(parsed.violations)}`);
   return parsed.input;
 };

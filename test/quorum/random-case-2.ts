@@ -62,6 +62,20 @@ export const randomCase2 = (random: Random): QuorumInput => {
   };
 };
 
+/**
+ * Gives some facts an expiry: long before the instant of the decision, exactly at it, a millisecond to either side,
+ * or long after it.
+ */
+export const withExpiringFacts = (random: Random, input: QuorumInput): QuorumInput => {
+  const ends = [-86_400_000, -1, 0, 0, 1, 86_400_000].map((offset) =>
+    new Date(Date.parse(input.at) + offset).toISOString(),
+  );
+  const facts = input.facts?.map((fact) =>
+    random.chance(0.5) ? { ...fact, to: random.pick([...ends, null]) } : fact,
+  );
+  return facts ? { ...input, facts } : input;
+};
+
 const randomFacts = (random: Random): Fact[] =>
   ['f1', 'f2'].slice(0, 1 + random.below(2)).map((id) => ({
     id,

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { decideByBruteForce2 } from '../../../../test/quorum/brute-force-2.ts';
-import { compareDeciders } from '../../../../test/quorum/compare-2.ts';
+import { compareDeciders, disagreementsOf } from '../../../../test/quorum/compare-2.ts';
 import { newRandom } from '../../../../test/quorum/random.ts';
 import { randomCase } from '../../../../test/quorum/random-case.ts';
+import { randomCase2, withExpiringFacts } from '../../../../test/quorum/random-case-2.ts';
 import { runs } from '../../../../test/services/runs.ts';
 import { canonicalJson } from '../../../shared/canonical-json.ts';
 import type { QuorumInput, QuorumOutput } from '../../contract.ts';
@@ -11,7 +12,7 @@ import { decide } from '../engine.ts';
 import { toVersion2 } from './upgrade.ts';
 
 /**
- * Minimum number of times that each outcome must occur in the 100 cases, since agreement proves nothing about
+ * Minimum number of times that each outcome must occur in the 110 cases, since agreement proves nothing about
  * outcomes that never occur.
  */
 const MIN_OCCURRENCES: readonly (readonly [string, number])[] = [
@@ -40,9 +41,27 @@ describe('version 2', () => {
   it('agrees with brute force on random cases', () => {
     // Canonical JSON rejects values that JSON cannot represent, such as an undefined property.
     const decideAsText = (input: QuorumInput): QuorumOutput => JSON.parse(canonicalJson(decide(input)));
-    const { disagreements, tally } = compareDeciders([250, 350], decideAsText, decideByBruteForce2);
+    const { disagreements, tally } = compareDeciders([240, 350], decideAsText, decideByBruteForce2);
     expect(disagreements.slice(0, 3)).toEqual([]);
     for (const [what, least] of MIN_OCCURRENCES) expect(tally[what] ?? 0, what).toBeGreaterThanOrEqual(least);
+  });
+
+  it('agrees with brute force on random cases in which the expiry of a fact changes the decision', () => {
+    const changes = new Set<string>();
+    for (let seed = 0; seed < 1_500; seed++) {
+      const input = withExpiringFacts(newRandom(-seed), randomCase2(newRandom(seed)));
+      if (!input.facts?.some(({ to }) => to)) continue;
+      const output = decide(input);
+      const lasting = decide({ ...input, facts: input.facts?.map(({ to: _, ...fact }) => fact) });
+      // Brute force is slow, so it gets only one in 25 of the cases whose reasons do not depend on the expiry.
+      if (isDeepStrictEqual(output.reasons, lasting.reasons) && seed % 25 > 0) continue;
+      expect(disagreementsOf(seed, input, output, decideByBruteForce2(input))).toEqual([]);
+      changes.add(`${lasting.verdict} → ${output.verdict}`);
+      if (output.stableUntil !== lasting.stableUntil) changes.add('stableUntil');
+    }
+    expect([...changes]).toEqual(
+      expect.arrayContaining(['quorum → undetermined', 'no_quorum → undetermined', 'stableUntil']),
+    );
   });
 
   it('decides an upgraded version 1 case as version 1 does, apart from fields specific to version 2', () => {
