@@ -70,6 +70,18 @@ const post = (body: string | Buffer, headers: Record<string, string> = {}) =>
     body,
   });
 
+describe('POST /v1/quorum/presentations', () => {
+  it('rejects a case that names an unknown signer, with a pointer into the body', async () => {
+    const answer = await app.inject({
+      method: 'POST',
+      url: '/v1/quorum/presentations',
+      headers: { authorization: 'Bearer quorum:decide' },
+      body: { input: { ...JSON.parse(example), signed: ['nobody'] } },
+    });
+    expect(answer.json()).toMatchObject({ status: 422, violations: [{ pointer: '/input/signed/0' }] });
+  });
+});
+
 describe('POST /v1/quorum/decisions', () => {
   it('decides one case and responds with canonical JSON', async () => {
     const answer = await post(example);

@@ -244,6 +244,16 @@ describe('quorum keys and verify', () => {
 });
 
 describe('quorum replay', () => {
+  it('exits with code 2 for invalid rules, and with code 1 if a case is invalid', async () => {
+    const replayed = async (rules: unknown, line: string) =>
+      quorum(['replay', '--rules', await put('rules.json', { rules }), '--threads', '1'], `${line}\n`);
+    expect((await replayed([{ id: 'r1' }], JSON.stringify(newCase()))).code).toBe(2);
+    expect(await replayed(newCase().rules, '{}')).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('/at'),
+    });
+  });
+
   it('lists the changed cases and prints a summary', async () => {
     const text = JSON.stringify(JSON.parse(await readFile(example('many-combinations'), 'utf8')));
     const one = JSON.parse(text);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { decide } from '../engine/engine.ts';
 import { parseInput } from '../input/parse.ts';
 import { lintRules, parseLintSubject } from '../lint/lint.ts';
-import { fromTemplate, listTemplates } from './templates.ts';
+import { expandTemplate, fromTemplate, listTemplates, templateParameters } from './templates.ts';
 
 const made = (...args: Parameters<typeof fromTemplate>) => {
   const result = fromTemplate(...args);
@@ -88,6 +88,9 @@ describe('templates', () => {
     expect(pointers('constructor', {})).toEqual(['']);
     expect(pointers('isoladamente', { diretores: ['ana'] })).toEqual(['/diretores']);
     expect(pointers('em-conjunto', { quantos: ['dois'] })).toEqual(['/quantos']);
+    expect(pointers('isoladamente', { administradores: 2 })).toEqual(['/administradores']);
+    expect(templateParameters('constructor')).toBeUndefined();
+    expect(() => expandTemplate('constructor', {}, 'sign')).toThrow('unknown template');
     expect(pointers('em-conjunto', { quantos: 0 })).toEqual(['/quantos']);
     expect(pointers('isoladamente-ate-o-limite', { limite: -1 })).toEqual(['/limite']);
     expect(new Set(pointers('isoladamente', { administradores: ['ana', '52998224725'] }))).toEqual(

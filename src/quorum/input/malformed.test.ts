@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import { newCase, requires, rule } from '../../../test/quorum/case.ts';
+import { parseInput } from './parse.ts';
+
+const violationsOf = (source: unknown) => {
+  const parsed = parseInput(source);
+  return parsed.ok ? [] : parsed.violations;
+};
+
+const withAlternative = (alternative: unknown, more: object = {}) => ({
+  rules: [{ ...rule('r1', []), alternatives: [alternative], ...more }],
+});
+const anyOne = { id: 'a1', requires: requires({ A: 1 }) };
+const first = '/rules/0/alternatives/0';
+
+const terms = (...years: [from: number, to: number][]) => ({
+  groups: [
+    {
+      id: 'A',
+      members: years.map(([from, to]) => ({
+        person: 'p1',
+        from: `${from}-01-01T00:00:00Z`,
+        to: `${to}-01-01T00:00:00Z`,
+      })),
+    },
+  ],
+});
+
+describe('a malformed version 2 case', () => {
+  it.each<[string, object, string[]]>([
+    ['a null alternative', withAlternative(null), [first]],
+    ['a fact named by a number', withAlternative({ ...anyOne, needs: [1] }), [`${first}/needs/0`]],
+    [
+      'a number in a pair',
+      withAlternative({ ...anyOne, notTogether: [['p1', 2]] }),
+      [`${first}/notTogether/0/1`],
+    ],
+    [
+      "an unknown group in a company's rule",
+      {
+        people: [...newCase().people, { id: 'co', company: true }],
+        ...withAlternative({ id: 'a1', requires: requires({ B: 1 }) }, { for: 'co' }),
+      },
+      [`${first}/requires/0/group`],
+    ],
+    [
+      'a second term that ends before it begins',
+      terms([2020, 2030], [2026, 2024]),
+      ['/groups/0/members/1/to'],
+    ],
+    [
+      'two short terms inside a long one',
+      terms([2020, 2030], [2021, 2022], [2025, 2026]),
+      ['/groups/0/members/1', '/groups/0/members/2'],
+    ],
+  ])('is refused for %s, with only the pointers of that mistake', (_, more, pointers) => {
+    const violations = violationsOf({ ...newCase({ version: 2 }), ...more });
+    expect(violations.map(({ pointer }) => pointer)).toEqual(pointers);
+  });
+
+  it('is refused for a CPF in a pair, which the errors do not repeat', () => {
+    const violations = violationsOf({
+      ...newCase(),
+      ...withAlternative({ ...anyOne, notTogether: [['52998224725', 'p1']] }),
+    });
+    expect(violations).toContainEqual({
+      pointer: `${first}/notTogether/0/0`,
+      message: expect.stringContaining('an opaque id'),
+    });
+    expect(JSON.stringify(violations)).not.toContain('52998224725');
+  });
+});
+
+describe('nesting', () => {
+  /** Levels count from below the case itself, so its context is the first. */
+  const nested = (levels: number) =>
+    newCase({ context: { deep: JSON.parse('['.repeat(levels - 1) + ']'.repeat(levels - 1)) } });
+
+  it.each([
+    [512, true],
+    [513, false],
+  ])('of %d levels is accepted: %s, as a value and as text', (levels, ok) => {
+    const input = nested(levels);
+    expect([parseInput(input).ok, parseInput(JSON.stringify(input)).ok]).toEqual([ok, ok]);
+  });
+
+  it('is refused for a value that contains itself', () => {
+    const context: Record<string, unknown> = {};
+    context.self = context;
+    expect(violationsOf(newCase({ context }))).toMatchObject([
+      { message: expect.stringContaining('512 levels') },
+    ]);
+  });
+});

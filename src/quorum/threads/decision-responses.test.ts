@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest';
+import { newCase } from '../../../test/quorum/case.ts';
+import { canonicalJson } from '../../shared/canonical-json.ts';
+import { decide } from '../engine/engine.ts';
+import { decideBody } from './decision-responses.ts';
+
+const valid = JSON.stringify(newCase());
+const decision = decide(newCase());
+/** Valid for a parser that keeps the last of two equal keys. */
+const ambiguous = valid.replace('{', '{"rules":[],');
+
+const answer = (body: string) => decideBody(Buffer.from(body));
+
+describe('decideBody', () => {
+  it('decides a single case', () => {
+    expect(answer(valid)).toEqual({ text: canonicalJson(decision) });
+  });
+
+  it.each([
+    ['truncated JSON', valid.slice(0, -1), ''],
+    ['null', 'null', ''],
+    ['a case quoted as a string', JSON.stringify(valid), ''],
+    ['a case with a repeated key', ambiguous, '/rules'],
+    ['cases that are not a list', `{"cases":${valid}}`, '/cases'],
+    ['two lists of cases', `{"cases":[],"cases":[${valid}]}`, '/cases'],
+    ['another key beside the cases', `{"cases":[${valid}],"limit":1}`, '/limit'],
+    ['1,001 cases', `{"cases":[${'{},'.repeat(1_000)}{}]}`, '/cases'],
+  ])('refuses %s', (_, body, pointer) => {
+    expect(answer(body)).toMatchObject({ refused: [{ pointer }] });
+  });
+
+  it('refuses a body that is not UTF-8', () => {
+    expect(decideBody(Buffer.from(valid.replace('credit', 'crédito'), 'latin1'))).toHaveProperty(
+      'unreadable',
+    );
+  });
+
+  it('refuses only the invalid cases of a batch, each in its position', () => {
+    const response = answer(`{"cases":[${ambiguous},${valid},${JSON.stringify(valid)}]}`);
+    expect('text' in response && JSON.parse(response.text).decisions).toMatchObject([
+      { error: { violations: [{ pointer: '/rules' }] } },
+      decision,
+      { error: { violations: [{ pointer: '' }] } },
+    ]);
+  });
+
+  it('refuses a whole batch if one case has so many repeated keys that those of the next go unreported', () => {
+    expect(answer(`{"cases":[{${'"a":1,'.repeat(10_000)}"a":1},${ambiguous}]}`)).toHaveProperty(
+      'refused.length',
+      100,
+    );
+  });
+});
