@@ -5,7 +5,7 @@ import { type Node, parseStatement } from '../engines/duckdb-statement.ts';
 import { QueryError } from '../engines/engine.ts';
 import { resolveTable } from '../engines/table-names.ts';
 import { formatTableName, parseTableName } from '../iceberg/catalog.ts';
-import { personalProperty } from '../iceberg/governance.ts';
+import { personalProperty, rawRowsProperty } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
 import { findTable, listTables, loadTable } from '../iceberg/tables.ts';
@@ -90,7 +90,8 @@ export const modelLineage = async (
   const guarded: string[] = [];
   for (const name of lineage.tables) {
     const { properties = {} } = (await findTable(deps.lake, name))?.metadata ?? {};
-    if (personalProperty in properties || lineageProperty in properties) guarded.push(name);
+    const hasRawRows = Object.keys(properties).some((key) => key.startsWith(rawRowsProperty));
+    if (personalProperty in properties || lineageProperty in properties || hasRawRows) guarded.push(name);
   }
   return { ...lineage, guarded };
 };

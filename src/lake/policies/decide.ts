@@ -1,6 +1,6 @@
 import { mapSettled } from '../../platform/concurrency.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
-import type { PersonalColumn, TableFacts } from '../iceberg/governance.ts';
+import { formatReaders, type PersonalColumn, type TableFacts } from '../iceberg/governance.ts';
 import { currentSchema, currentSnapshot } from '../iceberg/metadata.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
@@ -111,13 +111,17 @@ const inheritAsSideTable = (
   isNamed: boolean,
 ): TablePolicy => {
   const source = origin.policy;
+  const isWider =
+    own.readers === 'lake'
+      ? source.readers !== 'lake'
+      : own.readers !== 'admin' && source.readers === 'admin';
   const policy: TablePolicy =
-    source.readers === 'admin' && own.readers !== 'admin' && !isNamed
+    isWider && !isNamed
       ? {
           ...own,
-          readers: 'admin',
+          readers: source.readers,
           isOpenByDefault: false,
-          reasons: [...own.reasons, `readers admin: as ${of}`],
+          reasons: [...own.reasons, `readers ${formatReaders(source.readers)}: as ${of}`],
         }
       : own;
   if (kind !== 'history') return isProtected(origin) ? closeAsRaw(policy, of) : policy;
@@ -150,7 +154,9 @@ const named = (origin: Origin): string => origin.replace(':', '.');
  */
 const whyNotMaskable = (lineage: Lineage, sources: Sources): string | undefined => {
   for (const [table, { policy, facts }] of sources) {
-    if (!facts && lineage.guarded?.includes(table)) return `its source ${table} no longer exists`;
+    // Without the table's columns and properties, the protection that it inherited cannot be worked out.
+    if (!facts && (lineage.guarded?.includes(table) || hasMasks(policy) || sideTableOf(table, {})))
+      return `its source ${table} no longer exists`;
     if (policy.isRaw) return `it reads the raw rows in ${table}`;
     if (lineage.unknown && isMaskedSource({ policy, facts }))
       return `${table} has personal columns, and ${lineage.unknown}`;

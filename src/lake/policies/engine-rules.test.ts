@@ -1,7 +1,8 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { readersProperty } from '../iceberg/governance.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import { type GovernedTable, lakeFormationFilters, trinoRules } from './engine-rules.ts';
-import { readPolicies } from './policies.ts';
+import { type Policies, readPolicies } from './policies.ts';
 
 const schema = (...names: string[]): Schema => ({
   type: 'struct',
@@ -56,5 +57,58 @@ it('masks the former name of a personal column, and hides a dropped column', asy
       { name: 'cpf', mask: expect.stringContaining('regexp_replace("cpf"') },
       { name: 'nome', mask: 'NULL' },
     ],
+  });
+});
+
+it('hides a name that was a masked column in one snapshot and a dropped column in another', async () => {
+  const envelopes = {
+    name: { namespace: 'gold', name: 'envelopes' },
+    schema: schema('area_id', 'requisitante_id'),
+    snapshotSchemas: [schema('area_id', 'cpf'), schema('area_id', 'requisitante_id', 'cpf')],
+  };
+  for (const snapshotSchemas of [envelopes.snapshotSchemas, envelopes.snapshotSchemas.toReversed()])
+    expect(
+      trinoRules(await readPolicies(), [{ ...envelopes, snapshotSchemas }], 'lake').tables[1],
+    ).toMatchObject({
+      columns: [{ name: 'requisitante_id' }, { name: 'cpf', mask: 'NULL' }],
+    });
+});
+
+describe('a table that only some areas may read', () => {
+  const restricted = ['metas', 'vendas'].map((name) => ({
+    name: { namespace: 'silver', name },
+    schema: schema('area'),
+    properties: { [readersProperty]: 'areas:CRD01' },
+  }));
+  /** Policies in which `silver.vendas` is also filtered by row. */
+  const filtering = async (): Promise<Policies> => {
+    const builtIn = await readPolicies();
+    const entry = { about: '', source: '', personal: {}, purposes: [], area: 'area' };
+    return { ...builtIn, builtIn, tables: { ...builtIn.tables, 'silver.vendas': entry } };
+  };
+
+  it('shows no rows in Trino to the groups of other areas', async () => {
+    const inAll = "contains(current_groups(), 'areas-all')";
+    const isReader = `${inAll} OR contains(current_groups(), 'area-CRD01')`;
+    expect(trinoRules(await filtering(), restricted, 'lake').tables.slice(1, 3)).toMatchObject([
+      { table: 'metas', filter: isReader },
+      {
+        table: 'vendas',
+        filter: `(${inAll} OR contains(current_groups(), 'area-' || "area")) AND (${isReader})`,
+      },
+    ]);
+  });
+
+  it('gets Lake Formation filters for those areas only', async () => {
+    const options = { account: '123456789012', areas: ['CRD01', 'CRD02'] };
+    const filters = lakeFormationFilters(await filtering(), restricted, options);
+    expect(
+      filters.map(({ TableData }) => [TableData.TableName, TableData.Name, TableData.RowFilter]),
+    ).toEqual([
+      ['metas', 'lastro-all', { AllRowsWildcard: {} }],
+      ['metas', 'lastro-area-CRD01', { AllRowsWildcard: {} }],
+      ['vendas', 'lastro-all', { AllRowsWildcard: {} }],
+      ['vendas', 'lastro-area-CRD01', { FilterExpression: "area = 'CRD01'" }],
+    ]);
   });
 });

@@ -209,6 +209,35 @@ describe('a policy file', () => {
     expect(rows).toEqual([...hidden.map(() => null), ...Object.values(shown)].map((value) => [value]));
   });
 
+  it('a list of strings is masked element by element, and any other type is hidden', async () => {
+    const list = (element: 'string' | 'long') => ({ list: element });
+    const columns = [
+      { name: 'cpfs', type: list('string') },
+      { name: 'numeros', type: list('long') },
+      { name: 'numero', type: 'long' },
+    ] as const;
+    await ensureTable(fixture.lake, 'silver.listas', { columns, readers: 'lake' });
+    const cpf = cpfs.CRD01;
+    await fixture.write(
+      'silver.listas',
+      `(SELECT ['${cpf}', 'Ana'] AS cpfs, [${cpf}] AS numeros, ${cpf} AS numero)`,
+    );
+    const personal = { cpfs: 'masked', numeros: 'masked', numero: 'masked' };
+    const policies = await policiesOf({ 'silver.listas': { about: '', personal } });
+    expect(await ask('FROM silver.listas', policies)).toEqual([[['***.982.247-**', null], null, null]]);
+  });
+
+  it('a table that lacks the column of its row filter is refused to a token of one area', async () => {
+    const policies = await policiesOf({ 'silver.metas': { about: '', area: 'area' } });
+    await expect(ask('FROM silver.metas', policies)).rejects.toThrow('to have the column area');
+    expect(await ask('FROM silver.metas', policies, token('*'))).toHaveLength(1);
+  });
+
+  it('a file with a misspelt member is refused', async () => {
+    const misspelt = policiesOf({ 'silver.metas': { about: '', personel: { meta: 'hidden' } } });
+    await expect(misspelt).rejects.toThrow('personel');
+  });
+
   it('a policy on a silver table also masks its history and restricts its quarantine', async () => {
     const own = { owner: 'pipeline metas', readers: 'lake' } as const;
     await create('silver.metas_historico', ['id', 'meta'], `('1', '4')`, own);

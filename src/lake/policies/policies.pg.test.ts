@@ -205,6 +205,8 @@ describe('access to personal columns', () => {
     await expect(request({ purpose: 'marketing' })).rejects.toThrow('See violations');
     await expect(request({ until: '2028-01-01T00:00:00.000Z' })).rejects.toThrow('See violations');
     await expect(request({ table: 'gold.areas' })).rejects.toThrow('See violations');
+    await expect(request({ table: 'gold.envelopes; --' })).rejects.toThrow('See violations');
+    await expect(decideAccess(deps(), admin, 'acc_unknown', 'grant')).rejects.toThrow('not found');
     const { id } = await request({});
     await decideAccess(deps(), admin, id, 'refuse');
     await expect(decideAccess(deps(), admin, id, 'grant')).rejects.toThrow('refused');

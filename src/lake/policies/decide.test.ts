@@ -1,0 +1,146 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { ownerProperty, personalProperty, readersProperty, type TableFacts } from '../iceberg/governance.ts';
+import { lineageProperty } from '../lineage/lineage.ts';
+import { decidePolicy } from './decide.ts';
+import { type Policies, type PolicyEntry, readPolicies } from './policies.ts';
+import { protectionOf } from './table-policy.ts';
+
+let builtIn: Policies;
+beforeAll(async () => {
+  builtIn = await readPolicies();
+});
+
+type Entries = Record<string, Partial<PolicyEntry>>;
+
+/** Decides a table's policy under an operator's file with these entries. */
+const policyOf = (name: string, entries: Entries, tables: Record<string, TableFacts>) => {
+  const listed = Object.entries<Partial<PolicyEntry>>({
+    'silver.*': {},
+    'gold.*': {},
+    '*': {},
+    ...entries,
+  }).map(([key, entry]) => [key, { about: '', source: '', personal: {}, purposes: [], ...entry }]);
+  const policies = { ...builtIn, builtIn, tables: Object.fromEntries(listed) };
+  return decidePolicy(policies, name, new Map(Object.entries(tables)));
+};
+
+const table = (readers: string, properties = {}, columns = ['area', 'filial', 'cpf']): TableFacts => ({
+  schema: {
+    type: 'struct',
+    'schema-id': 0,
+    fields: columns.map((name, at) => ({ id: at + 1, name, type: 'string', required: false })),
+  },
+  properties: { [readersProperty]: readers, ...properties },
+});
+
+const masksCpf = { personal: { cpf: 'masked' } } as const;
+const crd01 = { areas: ['CRD01'] };
+
+describe('the readers of a table', () => {
+  it.each([
+    ['silver.a', 'admin', 'lake', 'admin'],
+    ['silver.a', 'lake', 'admin', 'lake'],
+    ['silver.*', 'admin', 'lake', 'admin'],
+    ['silver.*', 'lake', 'undeclared', 'lake'],
+    ['silver.*', 'lake', 'admin', 'admin'],
+    ['silver.*', 'lake', 'areas:CRD01', crd01],
+  ] as const)('an entry %s for %s over the declaration %s gives %j', (entry, readers, declared, expected) => {
+    const policy = policyOf('silver.a', { [entry]: { readers } }, { 'silver.a': table(declared) });
+    expect(policy.readers).toEqual(expected);
+  });
+});
+
+it.each([
+  ['hidden', 'masked', 'hidden'],
+  ['masked', 'clear', 'masked'],
+  ['masked', 'hidden', 'hidden'],
+] as const)('a column that is declared %s and listed as %s is %s', (declared, shown, expected) => {
+  const facts = table('lake', { [personalProperty]: JSON.stringify({ CPF: declared }) });
+  const policy = policyOf(
+    'silver.a',
+    { 'silver.a': { personal: { cpf: { shown } } } },
+    { 'silver.a': facts },
+  );
+  expect(protectionOf(policy, 'cpf')).toBe(expected);
+});
+
+describe('a history, quarantine or bronze table', () => {
+  const history = (entries: Entries, properties = {}) =>
+    policyOf('silver.a_historico', entries, {
+      'silver.a': table('lake'),
+      'silver.a_historico': table('lake', properties),
+    });
+
+  it('is restricted with its table, unless its own entry opens it', () => {
+    const closed = { 'silver.a': { readers: 'admin' } } as const;
+    expect(history(closed).readers).toBe('admin');
+    expect(history({ ...closed, 'silver.a_historico': { readers: 'lake' } }).readers).toBe('lake');
+  });
+
+  it('is closed with its table even if it declares areas', () => {
+    const tables = { 'silver.a': table('admin'), 'silver.a_historico': table('areas:CRD01') };
+    expect(policyOf('silver.a_historico', {}, tables).readers).toBe('admin');
+  });
+
+  it('is not opened by a namespace entry to areas that cannot read its table', () => {
+    const tables = { 'silver.a': table('areas:CRD01'), 'bronze.a': table('undeclared') };
+    expect(policyOf('bronze.a', { 'bronze.*': { readers: 'lake' } }, tables).readers).toEqual(crd01);
+  });
+
+  it("is closed if its entry filters rows by another column than its table's", () => {
+    const filtered = { 'silver.a': { area: 'area', ...masksCpf } };
+    const policy = history({ ...filtered, 'silver.a_historico': { area: 'filial' } });
+    expect([policy.readers, protectionOf(policy, 'cpf')]).toEqual(['admin', 'masked']);
+    expect(history({ ...filtered, 'silver.a_historico': { area: 'area' } })).toMatchObject({
+      readers: 'lake',
+      area: 'area',
+    });
+  });
+
+  it("allows its table's purposes, unless its own entry lists some", () => {
+    const source = { 'silver.a': { ...masksCpf, purposes: ['fraude', 'auditoria'] } };
+    expect(history(source).purposes).toEqual(['fraude', 'auditoria']);
+    expect(history({ ...source, 'silver.a_historico': { purposes: ['fraude'] } }).purposes).toEqual([
+      'fraude',
+    ]);
+  });
+
+  it('inherits nothing if another writer merely gave its table such a name', () => {
+    expect(history({ 'silver.a': { readers: 'admin' } }, { [ownerProperty]: 'load' }).readers).toBe('lake');
+  });
+});
+
+describe('a model whose source has changed since it was built', () => {
+  /** Decides a model whose column `x` copies a column of `source`. */
+  const copyOf = (
+    origin: string,
+    entries: Entries,
+    tables: Record<string, TableFacts>,
+    guarded: string[] = [],
+  ) => {
+    const columns = [{ name: 'x', copies: [origin], uses: [], pins: [] }];
+    const lineage = { tables: origin.split(':', 1), columns, conditions: [], matches: [], guarded };
+    const model = table('lake', { [lineageProperty]: JSON.stringify([lineage]) }, ['x']);
+    const policy = policyOf('gold.m', entries, { ...tables, 'gold.m': model });
+    return [policy.readers, protectionOf(policy, 'x')];
+  };
+  const masked = { 'silver.a': masksCpf };
+
+  it('hides the copy of a column that was dropped from a table with masks', () => {
+    const tables = { 'silver.a': table('lake') };
+    expect(copyOf('silver.a:nome', masked, tables)).toEqual(['lake', 'hidden']);
+    expect(copyOf('silver.a:filial', masked, tables)).toEqual(['lake', undefined]);
+  });
+
+  it('is closed if a source that declared personal columns is dropped, and stays open otherwise', () => {
+    expect(copyOf('silver.a:cpf', {}, {}, ['silver.a'])).toEqual(['admin', 'hidden']);
+    expect(copyOf('silver.a:cpf', {}, {})).toEqual(['lake', undefined]);
+  });
+
+  it.each(['silver.a_quarantine:raw', 'silver.a_historico:cpf', 'bronze.a:corpo', 'silver.a:hash_linha'])(
+    'does not reveal its copy of %s once that table is dropped',
+    (origin) => {
+      expect(copyOf(origin, masked, {})).toEqual(['admin', 'hidden']);
+    },
+  );
+});
