@@ -137,6 +137,22 @@ describe('the two-person rule for stored answers', () => {
   };
   const holds = [{ kind: 'fact', party: 0, fact: 'ata', outcome: 'holds' }];
 
+  it('an answer can be kept for one contract only if the order names one', async () => {
+    const order = await placed(ofSandbox(await company(23), { contractId: undefined }));
+    expect(
+      (await answer(order, holds, { keep: { until, sameContract: true } })).body.violations,
+    ).toMatchObject([{ pointer: '/keep/sameContract' }]);
+  });
+
+  it('an answer kept from an order without an amount settles no order that has one', async () => {
+    const cnpj = await company(24);
+    const unpriced = { amountCents: null, power: 'open_account' };
+    const order = await desk.orderFor(cnpj, unpriced);
+    await review(order, holds, { keep: { until } });
+    expect((await desk.orderFor(cnpj, unpriced)).verdict).toBe('quorum');
+    expect((await desk.orderFor(cnpj, { ...unpriced, amountCents: 1 })).waiting?.reason).toBe('needs_review');
+  });
+
   it("a kept answer never settles its own reviewer's order or simulation", async () => {
     const request = ofSandbox(await company(20));
     await review(await placed(request), holds, { keep: { until } });
@@ -271,6 +287,20 @@ describe('each kind of doubt', () => {
       { kind: 'reservation', ...owner, reservation: 0, outcome: 'does_not_apply' },
     ];
     expect((await review(order, settlements)).verdict).toBe('quorum');
+  });
+
+  it.each([
+    ['open', { openAmount: true }, 5],
+    ['missing', {}, 6],
+  ])('a reservation that does not apply lets the person sign for an amount that is %s', async (_, act, n) => {
+    const limited = { cpf: cpfNumber(2), name: 'Bia', role: 'Diretor', upTo: '1.00' };
+    await waitingFor(n, { people: [{ ...ana, reservations: ['Só com aval.'] }, limited] });
+    const order = await desk.orderFor(cnpjNumber(n), { amountCents: null, ...act });
+    const [question] = (await questionsOf(order)).questions;
+    if (question?.kind !== 'reservation') throw new Error('expected a reservation');
+    const owner = { party: 0, person: question.person.id, group: question.group?.id };
+    const lifted = { kind: 'reservation', ...owner, reservation: 0, outcome: 'does_not_apply' };
+    expect(combinationsOf(await review(order, [lifted]))).toEqual(['Ana']);
   });
 
   const guaranteedBy = async (n: number, more: object): Promise<[OrderView, object]> => {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { OrderView } from '../view/view.ts';
 import { applyResolutions, checkResolutions } from './resolution.ts';
+import type { Resolution } from './review.ts';
 
 const inputWith = (text: string): QuorumInput => ({
   at: '2026-11-22T12:00:00Z',
@@ -48,4 +49,24 @@ describe('a settled reservation', () => {
     const now = inputWith('suspenso por decisão judicial');
     expect(applyResolutions(now, settled('does_not_apply'))).toEqual(now);
   });
+});
+
+it.each<[string, Resolution, string]>([
+  ['a fact that is on record', { kind: 'fact', party: 0, fact: 'ata', outcome: 'holds' }, '/fact'],
+  [
+    'a term that is not in doubt',
+    { kind: 'term', party: 0, person: 'p1', group: 'A', outcome: 'renewed' },
+    '',
+  ],
+  ['a term in an unknown role', { kind: 'term', party: 0, person: 'p1', group: 'B', outcome: 'renewed' }, ''],
+  [
+    "a relative for a company's reservation",
+    { kind: 'relative', party: 0, person: 'p1', reservation: 0, name: 'Bia', email: 'bia@example.com' },
+    '/kind',
+  ],
+])('a review is refused if it answers with %s', (_, settlement, member) => {
+  const input: QuorumInput = { ...seen, version: 2, facts: [{ id: 'ata', holds: false }] };
+  expect(checkResolutions(order, [input], [settlement]).violations).toMatchObject([
+    { pointer: `/settlements/0${member}` },
+  ]);
 });

@@ -55,12 +55,13 @@ export const applyResolutions = (input: QuorumInput, settlements: readonly Bound
               settledTerm(group.id, member, settlements),
               { person: member.person, group: group.id },
               settlements,
+              input.act,
             ),
           ),
         })),
         rules: input.rules.flatMap((rule) => settledRule(rule, settlements)),
         people: input.people.map((person) =>
-          withSettledReservations(person, { person: person.id }, settlements),
+          withSettledReservations(person, { person: person.id }, settlements, input.act),
         ),
       };
 
@@ -68,6 +69,7 @@ const withSettledReservations = <Holder extends { reservations?: Reservation[] |
   holder: Holder,
   { person, group }: { person: string; group?: string },
   settlements: readonly BoundResolution[],
+  act: QuorumInput['act'],
 ): Holder =>
   holder.reservations === undefined
     ? holder
@@ -84,7 +86,7 @@ const withSettledReservations = <Holder extends { reservations?: Reservation[] |
               settlement.about === hashOf(reservation),
           );
           return settled?.kind === 'reservation'
-            ? settledReservation(reservation, settled.outcome)
+            ? settledReservation(reservation, settled.outcome, act)
             : reservation;
         }),
       };
@@ -116,12 +118,15 @@ const settledTerm = (
 const settledReservation = (
   { text: _, kind: __, ...scope }: Extract<Reservation, { kind: 'other' }>,
   outcome: 'applies' | 'does_not_apply',
-): Reservation =>
+  { openAmount }: QuorumInput['act'],
+): Reservation => {
+  if (outcome === 'applies') return { ...scope, kind: 'suspended' };
   // Later reservations must keep their indexes from the partner's response, so one that does not apply is not
-  // removed. It becomes a limit that no act can exceed.
-  outcome === 'applies'
-    ? { ...scope, kind: 'suspended' }
+  // removed. It becomes the highest limit or, since an open amount exceeds every limit, a term without dates.
+  return openAmount
+    ? { ...scope, kind: 'validity' }
     : { ...scope, kind: 'value_limit', maxCents: Number.MAX_SAFE_INTEGER };
+};
 
 /** Applies a reviewer's resolution to a rule with unknown coverage. */
 const settledRule = (rule: Rule, settlements: readonly BoundResolution[]): Rule[] => {

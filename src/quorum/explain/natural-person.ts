@@ -42,7 +42,7 @@ export const presentNaturalPerson = (scene: Scene, people: readonly PresentedPer
   const [own] = input.people;
   const name = own ? scene.person(own.id) : '';
   const { spouse, assistants, ground } = coSigners(scene, own?.id ?? '');
-  const ofAgeFrom = own?.reservations?.find((one) => one.kind === 'validity')?.from;
+  const ofAgeFrom = own?.reservations?.findLast((one) => one.kind === 'validity')?.from;
   const isTooYoung = scene.output.people[0]?.reasons.some(({ code }) => code === 'validity') ?? false;
 
   const describe = (person: PresentedPerson): PresentedPerson => {

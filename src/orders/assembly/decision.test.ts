@@ -1,0 +1,299 @@
+import { describe, expect, it } from 'vitest';
+import type { CivilRecord } from '../../partners/partners.ts';
+import type { Alternative, Membership, QuorumInput, Reservation, Rule } from '../../quorum/contract.ts';
+import { decide, parseInput } from '../../quorum/quorum.ts';
+import type { OpenOrder, OrderDecision, OrderTerms } from '../model.ts';
+import type { OrderRequest } from '../request/request.ts';
+import { aboutFact, aboutRule, aboutTerm, hashOf } from '../review/about.ts';
+import { relativeDoubts } from '../review/relatives.ts';
+import type { BoundResolution } from '../review/resolution.ts';
+import { decideOrder, type EngineDeps } from './decision.ts';
+import type { PartyFacts, PartyPowers } from './facts.ts';
+import { type NotificationDeps, notifyNow } from './notification.ts';
+import type { LimitUse } from './period-limits.ts';
+
+const at = new Date('2026-06-15T12:00:00Z');
+const [past, future] = ['2020-01-01T03:00:00Z', '2030-01-01T03:00:00Z'];
+
+const engine: EngineDeps = {
+  client: 'test',
+  decisions: {
+    decide: async (_, input: QuorumInput) => {
+      const parsed = parseInput(input);
+      return parsed.ok ? { input: JSON.stringify(input), output: decide(parsed.input) } : null;
+    },
+  },
+};
+
+type Scenario = {
+  request?: Partial<OrderRequest>;
+  terms?: Partial<OrderTerms>;
+  settlements?: BoundResolution[];
+  records?: CivilRecord[];
+  uses?: LimitUse[];
+};
+
+const decideFor = (party: PartyFacts, { request, terms, records = [], ...rest }: Scenario) => {
+  const known = new Map(records.map((one) => [one.document, one]));
+  return decideOrder(engine, {
+    orderKey: 'ord_1',
+    request: { power: 'sign', amountCents: 100, platform: 'bankline', ...request } as OrderRequest,
+    terms: {
+      product: null,
+      consultsPowers: true,
+      requiresRegistry: false,
+      guarantee: 'fianca',
+      ...terms,
+    } as OrderTerms,
+    facts: { parties: [party], records: known, contacts: known, names: new Map(), missing: [], evidence: [] },
+    settlements: [],
+    uses: [],
+    at,
+    idOf: (document) => document,
+    ...rest,
+  });
+};
+
+const director: Alternative = { id: 'one', requires: [{ group: 'diretor', min: 1 }] };
+const rule = (...alternatives: Alternative[]): Rule => ({
+  id: 'rule',
+  version: 1,
+  power: 'sign',
+  coverage: 'complete',
+  alternatives,
+});
+const anaWith = (...reservations: Reservation[]) => ({
+  representatives: [{ document: 'ana', name: 'Ana', reservations }],
+});
+const directors = (...members: Membership[]) => ({ groups: [{ id: 'diretor', members }] });
+
+/** Decides for a company whose only director, Ana, signs alone, unless `powers` says otherwise. */
+const company = (
+  powers: Partial<PartyPowers>,
+  scenario: Scenario = {},
+  operators: PartyFacts['operators'] = null,
+): Promise<OrderDecision> =>
+  decideFor(
+    {
+      party: { type: 'company', document: 'company', index: 0, role: 'requester' },
+      powers: {
+        ...anaWith(),
+        ...directors({ person: 'ana' }),
+        rules: [rule(director)],
+        unavailable: [],
+        ...powers,
+      },
+      operators,
+    },
+    scenario,
+  );
+
+const record = (document: string, change: Partial<CivilRecord> = {}): CivilRecord => ({
+  document,
+  name: document,
+  email: `${document}@example.com`,
+  phone: null,
+  alive: true,
+  birthdays: { sixteenth: past, eighteenth: past },
+  emancipated: false,
+  capacity: 'full',
+  assistants: [],
+  marriage: { married: false },
+  ...change,
+});
+const seventeen = { birthdays: { sixteenth: past, eighteenth: future } };
+
+describe('a company', () => {
+  it('waits for the partner if the engine rejects its powers', async () => {
+    expect(await company(directors({ person: 'somebody else' }))).toMatchObject({
+      verdict: 'undetermined',
+      wait: { reason: 'waiting_partner', partner: 'powers' },
+      parties: [{ participants: [] }],
+    });
+  });
+
+  it.each<[string, Partial<CivilRecord>, string]>([
+    ['is 17', seventeen, 'undetermined'],
+    ['is 17 and emancipated', { ...seventeen, emancipated: true }, 'quorum'],
+    ['needs assistance', { capacity: 'assisted' }, 'undetermined'],
+    ['has no capacity on record', { capacity: null }, 'quorum'],
+  ])('with a director whose civil record says that she %s', async (_, change, verdict) => {
+    expect((await company({}, { records: [record('ana', change)] })).verdict).toBe(verdict);
+  });
+
+  it('has no quorum if the platform requires access and the registry does not list its director', async () => {
+    const terms = { requiresRegistry: true };
+    const operator = { active: true, accountAccess: true };
+    expect((await company({}, { terms }, [{ document: 'ana', ...operator }])).verdict).toBe('quorum');
+    expect(await company({}, { terms }, [{ document: 'bia', ...operator }])).toMatchObject({
+      verdict: 'no_quorum',
+      failureReason: 'no_channel_access',
+    });
+  });
+
+  it.each([
+    [1, 'quorum'],
+    [2, 'undetermined'],
+  ])(
+    'that does not name its requester, with another alternative for %i, is decided as %s',
+    async (min, verdict) => {
+      const other = { id: 'other', requires: [{ group: 'diretor', min }] };
+      expect(
+        (await company({ rules: [rule({ ...director, excludesRequester: true }, other)] })).verdict,
+      ).toBe(verdict);
+    },
+  );
+
+  it.each([
+    [900, 'quorum'],
+    [901, 'no_quorum'],
+  ])(
+    'whose mandatory signer has no role and has used %i of a limit of 1000 is decided as %s',
+    async (month, verdict) => {
+      const limit = { kind: 'period_limit', period: 'month', maxCents: 1_000, usedCents: null } as const;
+      const powers = { ...anaWith(limit), groups: [], rules: [rule({ id: 'ana', mandatory: ['ana'] })] };
+      const uses = [{ company: 'company', person: 'ana', month } as LimitUse];
+      expect((await company(powers, { uses })).verdict).toBe(verdict);
+    },
+  );
+
+  it('is not asked to sign if a term ends between the decision and its notification', async () => {
+    const decision = await company(directors({ person: 'ana', to: future }), { records: [record('ana')] });
+    const order = { areaId: 'CRD01', terms: { notifyParticipants: true } } as OpenOrder;
+    // Without a partner or a database, an attempt to send would throw.
+    const deps = { clock: () => new Date(future) } as NotificationDeps;
+    const call = { requestId: 'req', signal: new AbortController().signal };
+    expect(await notifyNow(deps, { order, decision, failureReason: null, at }, call)).toBe(false);
+  });
+});
+
+describe("a reviewer's answer", () => {
+  const verdictOf = async (powers: Partial<PartyPowers>, settlement: BoundResolution, request = {}) =>
+    (await company(powers, { settlements: [settlement], request })).verdict;
+
+  it.each([
+    ['stated', {}],
+    ['open', { amountCents: null, openAmount: true }],
+  ])('lifts or confirms a reservation if the amount is %s', async (_, request) => {
+    const doubt = { kind: 'other', text: 'Depende do conselho.' } as const;
+    const answer = {
+      kind: 'reservation',
+      party: 0,
+      person: 'ana',
+      reservation: 0,
+      about: hashOf(doubt),
+    } as const;
+    const inRole = directors({ person: 'ana', reservations: [doubt] });
+    for (const [powers, given] of [
+      [anaWith(doubt), answer],
+      [inRole, { ...answer, group: 'diretor' }],
+    ] as const) {
+      expect(await verdictOf(powers, { ...given, outcome: 'does_not_apply' }, request)).toBe('quorum');
+      expect(await verdictOf(powers, { ...given, outcome: 'applies' }, request)).toBe('no_quorum');
+    }
+  });
+
+  it.each([
+    ['renewed', past, 'quorum'],
+    ['ended', past, 'no_quorum'],
+    ['renewed', '2019-01-01T03:00:00Z', 'undetermined'],
+  ] as const)(
+    'that a term was %s, about the term that ended at %s, gives %s',
+    async (outcome, to, verdict) => {
+      const member = { person: 'ana', to: past, extension: { status: 'unconfirmed' } } as const;
+      const about = aboutTerm('diretor', { ...member, to });
+      const answer = { kind: 'term', party: 0, person: 'ana', group: 'diretor', outcome, about } as const;
+      expect(await verdictOf(directors(member), answer)).toBe(verdict);
+    },
+  );
+
+  it('settles a fact only while it has the same wording', async () => {
+    const fact = { id: 'ata', holds: null };
+    const rules = [rule({ ...director, needs: ['ata'] })];
+    const answer = { kind: 'fact', party: 0, fact: 'ata', outcome: 'holds', about: aboutFact(fact) } as const;
+    expect(await verdictOf({ rules, facts: [fact] }, answer)).toBe('quorum');
+    expect(await verdictOf({ rules, facts: [{ ...fact, text: 'Ata de 2026' }] }, answer)).toBe(
+      'undetermined',
+    );
+  });
+
+  it.each([
+    ['ana', 'quorum'],
+    ['a person who has left', 'undetermined'],
+  ])('that reads a clause as requiring %s gives %s', async (person, verdict) => {
+    const clause: Rule = { id: 'clause', version: 1, power: 'sign', coverage: 'unknown' };
+    const alternatives = [{ id: 'a', mandatory: [person] }];
+    const answer = { kind: 'rule', party: 0, rule: 'clause', outcome: 'applies' } as const;
+    expect(await verdictOf({ rules: [clause] }, { ...answer, alternatives, about: aboutRule(clause) })).toBe(
+      verdict,
+    );
+  });
+});
+
+it('an approval does not override a fact that the source has refused', async () => {
+  const terms = { powers: null, maxCents: null, contractId: null, areaId: null, from: null, to: null };
+  const approvals = [{ ...terms, id: 'approval', document: null, fact: 'ata', holds: true }];
+  const verdictOf = async (holds: boolean | null) =>
+    (
+      await company({
+        rules: [rule({ ...director, needs: ['ata'] })],
+        facts: [{ id: 'ata', holds }],
+        approvals,
+      })
+    ).verdict;
+  expect([await verdictOf(null), await verdictOf(false)]).toEqual(['quorum', 'no_quorum']);
+});
+
+describe('a guarantor whose relative a reviewer has answered for', () => {
+  const guarantor = (records: CivilRecord[], settlement: BoundResolution) =>
+    decideFor(
+      {
+        party: { type: 'person', document: 'ana', index: 0, role: 'guarantor' },
+        powers: null,
+        operators: null,
+      },
+      { records, settlements: [settlement] },
+    );
+  const aboutDoubt = (doubt: keyof typeof relativeDoubts) =>
+    hashOf({ kind: 'other', text: relativeDoubts[doubt] });
+  const namesBia = (doubt: keyof typeof relativeDoubts): BoundResolution => ({
+    kind: 'relative',
+    party: 0,
+    person: 'ana',
+    reservation: 0,
+    cpf: 'bia',
+    name: 'Bia',
+    email: 'bia@example.com',
+    about: aboutDoubt(doubt),
+  });
+  const marriedTo = (spouse: string) => ({ marriage: { married: true, separate: false, spouse } as const });
+
+  it.each<[string, Partial<CivilRecord>, keyof typeof relativeDoubts, string[]]>([
+    ['her marital status is unknown', { marriage: null }, 'maritalStatus', ['ana', 'bia']],
+    ['her assistant is not listed', { ...seventeen, assistants: ['bia'] }, 'unlisted', ['ana', 'bia']],
+    ['the source now says that she is single', {}, 'maritalStatus', ['ana']],
+    ['the source now names another spouse', marriedTo('caio'), 'unlisted', []],
+  ])('is asked with the right people if %s', async (_, change, doubt, signers) => {
+    const { verdict, parties } = await guarantor([record('ana', change)], namesBia(doubt));
+    expect(verdict).toBe(signers.length > 0 ? 'quorum' : 'undetermined');
+    expect(parties[0]?.participants.flatMap(({ id, signer }) => (signer ? [id] : []))).toEqual(signers);
+  });
+
+  it("still waits if the source's own record says that the named spouse cannot sign", async () => {
+    const records = [record('ana', { marriage: null }), record('bia', { capacity: 'represented' })];
+    expect((await guarantor(records, namesBia('maritalStatus'))).verdict).toBe('undetermined');
+  });
+
+  it('has no quorum if the spouse cannot be asked', async () => {
+    const answer = {
+      kind: 'reservation',
+      party: 0,
+      person: 'bia',
+      reservation: 0,
+      outcome: 'applies',
+    } as const;
+    expect(
+      await guarantor([record('ana', marriedTo('bia'))], { ...answer, about: aboutDoubt('unlisted') }),
+    ).toMatchObject({ verdict: 'no_quorum', failureReason: 'no_grouping' });
+  });
+});
