@@ -83,12 +83,13 @@ describe('a company that was entered after the signatures', () => {
     });
   });
 
-  it('company certificates, seals, non-representatives and invalid signatures do not count towards authority', async () => {
+  it('company certificates, seals, non-representatives, invalid signatures and those without a CPF do not count towards authority', async () => {
     const result = await ask(aurora, 100, [
       by(helena, { holder: 'company' }),
       by(null, { holder: 'seal' }),
       by(ana),
       by(otavio, { status: 'invalid' }),
+      by(null),
     ]);
     expect(result.authority).toBe('insufficient');
     expect(result.signers.map(({ standing }) => standing)).toEqual([
@@ -96,6 +97,7 @@ describe('a company that was entered after the signatures', () => {
       'seal',
       'not_a_representative',
       'not_valid',
+      'no_cpf',
     ]);
   });
 });
@@ -156,6 +158,14 @@ describe('undetermined authority', () => {
       { power: 'sign_credit_contract', forbid: true, channels: ['bankline'] },
     ];
     expect((await ask(await companyWith({}, { rules }), 100, [by(ana)])).authorityReason).toBe(
+      'platform_or_product',
+    );
+  });
+
+  it('authority is undetermined if a mandate names too many products to evaluate them all', async () => {
+    const products = Array.from({ length: 24 }, (_, n) => `produto-${n}`);
+    const limits = [{ upTo: '1000.00', per: 'act', products }];
+    expect((await ask(await companyWith({ limits }), 100, [by(ana)])).authorityReason).toBe(
       'platform_or_product',
     );
   });

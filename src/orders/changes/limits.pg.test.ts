@@ -112,6 +112,23 @@ describe('period limit usage', () => {
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 
+  it('a signature does not count if the company has limits and the order never asked the signer', async () => {
+    const company = await desk.company([limitedA, b], anyOne);
+    const order = await desk.sign(await place(company, { signers: [cpfOfLetter('B')] }), 'A');
+    expect(order.signing).toMatchObject({
+      state: 'awaiting_signatures',
+      signatures: [{ reason: 'limit_not_reserved' }],
+    });
+  });
+
+  it('a signature counts, and is charged, once a backdated entry makes the order ask its signer', async () => {
+    const company = await desk.company([limitedB], anyOne);
+    const order = await desk.sign(await place(company), 'A');
+    await desk.store({ ...company, people: [{ ...limitedA, from: '2024-01-01' }, limitedB] });
+    expect((await desk.read(order)).signingState).toBe('signed');
+    expect(combinationsOf(await place(company))).toEqual(['B']);
+  });
+
   it.each([
     ['sign_guarantee', 'before'],
     ['sign_credit_contract', 'before'],

@@ -46,6 +46,13 @@ describe('signed papers', () => {
     expect((await desk.call('GET', `${path}/papers/${sha256}`, { as })).text).toBe(String(pdfOf('kept')));
   });
 
+  it('accepts a paper for an order that is already signed', async () => {
+    const { path, sha256 } = await withPaper('first');
+    await sign(path, sha256);
+    const { body } = await desk.upload(`${path}/papers?name=aditivo.pdf`, as, pdfOf('second'));
+    expect(body).toMatchObject({ name: 'aditivo.pdf' });
+  });
+
   it("the paper routes reject another order's paper, another area, a read-only token, an invalid file and an ended order", async () => {
     const { path, sha256 } = await withPaper('own');
     const other = await withPaper('other');
