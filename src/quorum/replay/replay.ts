@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import { readJsonText } from '../../shared/json-text.ts';
 import type { Group, Person, QuorumInput, Rule, Verdict, VerdictReason, Violation } from '../contract.ts';
 import { decideUnhashed, type Summary, summarize } from '../engine/engine.ts';
 import { prepare } from '../engine/prepare.ts';
+import { isAbout } from '../engine/rule-scope.ts';
 import { namesIn } from '../explain/named-ids.ts';
 import { type ParsedInput, parseInput } from '../input/parse.ts';
 import { checkReferences } from '../input/references.ts';
@@ -99,8 +101,9 @@ export const parseChange = (text: string): ParsedChange => {
  * Creates a person who is not in the stored case. They are marked uncertain, so a verdict that depends on
  * them is "undetermined"; treating them as eligible or blocked would invent a result.
  */
-const strangerIn = (id: string): Person => ({
+const strangerIn = (id: string, isCompany: boolean): Person => ({
   id,
+  ...(isCompany && { company: true }),
   reservations: [{ kind: 'other', text: 'the stored case has no facts about this person' }],
 });
 
@@ -111,7 +114,14 @@ const changedInput = (
   named: readonly string[],
 ): ParsedInput => {
   const known = new Set(input.people.map(({ id }) => id));
-  const strangers = named.filter((id) => !known.has(id)).map(strangerIn);
+  const strangers = named
+    .filter((id) => !known.has(id))
+    .map((id) =>
+      strangerIn(
+        id,
+        rules.some((rule) => rule.for === id),
+      ),
+    );
   const facts = new Set(input.facts?.map(({ id }) => id));
   const { version: _, ...stored } = input;
   const changed: QuorumInput = {
@@ -149,7 +159,7 @@ const effectOf = (before: Verdict, after: Verdict): 'gained' | 'lost' | 'other' 
  */
 export const caseReplayer = (change: Change): ((index: number, input: unknown) => ReplayResult) => {
   // The people that the change names, who must be added to any case that lacks them.
-  const named = namesIn(change, ['person', 'mandatory', 'notTogether']);
+  const named = namesIn(change, ['person', 'mandatory', 'notTogether', 'for']);
   return (index, input) => {
     const stored = parseInput(input);
     if (!stored.ok) return { index, error: { violations: stored.violations } };
@@ -161,7 +171,7 @@ export const caseReplayer = (change: Change): ((index: number, input: unknown) =
     const now = summaryOf(changed.input);
     const { verdict: before } = then;
     const { verdict: after, reasons } = now;
-    const combinations = compare(stored.input.act, then, now);
+    const combinations = compare([stored.input, changed.input], then, now);
     const effect = effectOf(before, after);
     return {
       index,
@@ -200,20 +210,45 @@ const thatDoNotSuffice = (sets: readonly string[][], others: readonly string[][]
   );
 };
 
+/** The parts of a case that can affect its combinations. Cases that agree in them have the same combinations. */
+const groundsOf = (input: QuorumInput): unknown => {
+  const { version, at, act, requester, requiresChannelAccess } = input;
+  const rules = input.rules
+    .filter((rule) => isAbout(rule, act))
+    .map(({ id: _id, version: _version, text: _text, ...rule }) => rule);
+  // A membership may depend on its source, in a group that no rule names.
+  const groupIds = new Set(namesIn([rules, input.groups], ['group']));
+  const groups = input.groups.filter(({ id }) => groupIds.has(id));
+  const personIds = new Set(namesIn([rules, groups], ['person', 'mandatory']));
+  const people = input.people.filter(({ id }) => personIds.has(id));
+  const factIds = new Set(namesIn(rules, ['needs', 'unless']));
+  const facts = (input.facts ?? []).filter(({ id }) => factIds.has(id));
+  return { version, at, act, requester, requiresChannelAccess, rules, groups, people, facts };
+};
+
 /**
- * Returns the gained and lost combinations, or undefined if there are none. Combinations count only if the
- * verdict is `quorum`.
+ * Returns the gained and lost combinations, or undefined if it is proven that there are none. Combinations
+ * count only if the verdict is `quorum`.
  */
-const compare = (act: QuorumInput['act'], before: Summary, after: Summary): Combinations | undefined => {
+const compare = (
+  [stored, changed]: [QuorumInput, QuorumInput],
+  before: Summary,
+  after: Summary,
+): Combinations | undefined => {
   const [then, now] = [before, after].map(({ verdict, coalitions }) =>
     verdict === 'quorum' ? coalitions : { total: 0, totalExact: true, minimal: [] },
   );
   if (!then || !now) return undefined;
-  const isWhole = [then, now].every(({ total, minimal }) => total === minimal.length);
+  const isWhole = [then, now].every(
+    ({ total, totalExact, minimal }) => totalExact && total === minimal.length,
+  );
   const gained = thatDoNotSuffice(now.minimal, then.minimal);
   const lost = thatDoNotSuffice(then.minimal, now.minimal);
-  if (gained.length === 0 && lost.length === 0 && (isWhole || then.total === now.total)) return undefined;
-  return { act, gained, lost, isWhole };
+  const isSame =
+    gained.length === 0 &&
+    lost.length === 0 &&
+    (isWhole || isDeepStrictEqual(groundsOf(stored), groundsOf(changed)));
+  return isSame ? undefined : { act: changed.act, gained, lost, isWhole };
 };
 
 /**
@@ -226,7 +261,7 @@ export const replayCase = (
 ): (Combinations & { before: string[][]; after: string[][] }) | undefined => {
   const [then, now] = [summaryOf(before), summaryOf(after)];
   const signing = ({ verdict, coalitions }: Summary) => (verdict === 'quorum' ? coalitions.minimal : []);
-  const changed = compare(after.act, then, now);
+  const changed = compare([before, after], then, now);
   return changed && { ...changed, before: signing(then), after: signing(now) };
 };
 
