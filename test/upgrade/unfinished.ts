@@ -104,7 +104,7 @@ const checkPipeline = async (lastro: Lastro, check: Check, { pipeline }: Work): 
   });
 };
 
-const checkOrders = async (lastro: Lastro, check: Check, work: Work): Promise<void> => {
+const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Version): Promise<void> => {
   for (const name of ['draft', 'waiting'] as const)
     await check(`the ${name} order is decided`, async () =>
       assert.equal((await lastro.decided(work[name])).status, 'completed'),
@@ -133,8 +133,10 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work): Promise<vo
     const keys = [];
     for (const { request } of cases) keys.push(await place(lastro, request));
     for (const [index, { name, expect, request }] of cases.entries()) {
-      // Since 0.4.0 a guarantor company needs `sign_guarantee`, which those partners give to nobody; see docs/operations/upgrading.md.
-      const lacksPower = request.guarantors?.some(({ type }) => type === 'company');
+      // Since 0.4.0 a guarantor company needs `sign_guarantee`, which earlier partners give to nobody; see docs/operations/upgrading.md.
+      const lacksPower =
+        ['0.1.0', '0.2.0', '0.3.0'].includes(version) &&
+        request.guarantors?.some(({ type }) => type === 'company');
       const expected = lacksPower ? 'no_rule' : (expect.failureReason ?? null);
       assert.equal((await lastro.decided(keys[index])).failureReason, expected, name);
     }
@@ -194,7 +196,7 @@ const checkAfterUpgrade = async (
   put(lastro.site, 'inputs/events/later.json', '{"id":99}');
   await Promise.all([lastro.serve(['api']), lastro.serve(['worker'])]);
   await checkReports(lastro, check, work, version);
-  await checkOrders(lastro, check, work);
+  await checkOrders(lastro, check, work, version);
   await check('the consolidation schedule runs', () =>
     until('a scheduled run', async () =>
       (await lastro.json('consolidate', 'runs')).some(({ state }) => state === 'done'),

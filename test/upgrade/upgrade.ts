@@ -1,7 +1,7 @@
 // `npm run test:upgrade`: fills a home with each release, opens it with this checkout, and compares.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -9,7 +9,7 @@ import { newSite, openLastro, type Site } from './driver.ts';
 import { type Filled, fillHome } from './fill.ts';
 import { interruptUpgrade } from './interrupted.ts';
 import { differences, type Reads, readHome } from './read.ts';
-import { checkout, hasRelease, installRelease, type Version } from './releases.ts';
+import { checkout, hasRelease, installRelease, releases, type Version } from './releases.ts';
 import { rollBackRestrictions } from './restrictions.ts';
 import { upgradeUnfinishedWork } from './unfinished.ts';
 
@@ -40,6 +40,9 @@ const compare = (title: string, expected: Reads, found: Reads): void => {
   if (wrong.length > 0) process.exitCode = 1;
 };
 
+const migrationCount = (root: string): number =>
+  readdirSync(join(root, 'migrations')).filter((name) => name.endsWith('.sql')).length;
+
 const upgradeHome = async (version: Version, folder: string): Promise<void> => {
   const old = installRelease(version);
   const site = await newSite(folder);
@@ -53,7 +56,8 @@ const upgradeHome = async (version: Version, folder: string): Promise<void> => {
   resetHome(site);
   await using current = openLastro(checkout, site);
   const { stdout } = await current.run('doctor', '--json');
-  assert.equal(JSON.parse(stdout).find(({ name }) => name === 'schema').status, 'warn');
+  const schemaStatus = migrationCount(old) < migrationCount(checkout) ? 'warn' : 'ok';
+  assert.equal(JSON.parse(stdout).find(({ name }) => name === 'schema').status, schemaStatus);
   const kills = version === '0.1.0' ? `, killed ${await interruptUpgrade(current)} times` : '';
   compare(`upgrade from ${version}${kills}`, expected, await readWith(checkout, site, filled, expected));
   if (options.short) return;
@@ -63,26 +67,28 @@ const upgradeHome = async (version: Version, folder: string): Promise<void> => {
   // Test the rollback procedure in docs/operations/upgrading.md.
   resetHome(site);
   await current.text('schema', 'upgrade');
-  const copy = join(home, `before-upgrade/postgres-${version}`);
+  const copy = [version, `schema-${migrationCount(old)}`]
+    .map((name) => join(home, `before-upgrade/postgres-${name}`))
+    .find(existsSync);
   // Without a copy, all new migrations are compatible and the old release opens the upgraded database.
-  if (existsSync(copy)) {
+  if (copy) {
     renameSync(join(home, 'postgres'), join(home, 'postgres.upgraded'));
     renameSync(copy, join(home, 'postgres'));
   }
   compare(`rollback to ${version}`, expected, await readWith(old, site, filled, expected));
 };
 
-const scenarios: Record<
-  string,
-  { version: Version; run: (version: Version, folder: string) => Promise<void> }
-> = {
-  '0.1.0': { version: '0.1.0', run: upgradeHome },
-  '0.2.0': { version: '0.2.0', run: upgradeHome },
-  '0.3.0': { version: '0.3.0', run: upgradeHome },
+type Scenario = { version: Version; run: (version: Version, folder: string) => Promise<void> };
+
+const forEachRelease = (prefix: string, run: Scenario['run']): Record<string, Scenario> =>
+  Object.fromEntries(
+    (Object.keys(releases) as Version[]).map((version) => [`${prefix}${version}`, { version, run }]),
+  );
+
+const scenarios: Record<string, Scenario> = {
+  ...forEachRelease('', upgradeHome),
   'restrictions-0.3.0': { version: '0.3.0', run: rollBackRestrictions },
-  'unfinished-0.1.0': { version: '0.1.0', run: upgradeUnfinishedWork },
-  'unfinished-0.2.0': { version: '0.2.0', run: upgradeUnfinishedWork },
-  'unfinished-0.3.0': { version: '0.3.0', run: upgradeUnfinishedWork },
+  ...forEachRelease('unfinished-', upgradeUnfinishedWork),
 };
 
 const names = positionals.length > 0 ? positionals : options.short ? ['0.1.0'] : Object.keys(scenarios);
