@@ -47,7 +47,8 @@ Examples:
   schema
     .command('allow-rollback')
     .description('let release 0.3.0 start again, or list the stored restrictions that it would ignore')
-    .action(() => allowRollback(context));
+    .option(...jsonOption)
+    .action((options: { json?: boolean }) => allowRollback(context, options));
 };
 
 const status = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
@@ -61,7 +62,7 @@ const status = async (context: CliContext, { json }: { json?: boolean }): Promis
   if (found.some(({ state }) => state !== 'applied' && state !== 'newer')) process.exitCode = 1;
 };
 
-const allowRollback = async (context: CliContext): Promise<void> => {
+const allowRollback = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
   const { prepareRollback } = await import('../rollback.ts');
   const postgres = await openCommandPostgres(context.config(), context.stderr, undefined, {
     mustExist: true,
@@ -71,7 +72,8 @@ const allowRollback = async (context: CliContext): Promise<void> => {
   } finally {
     await postgres.close();
   }
-  context.stdout.write('Release 0.3.0 can start, until this version stores another restriction.\n');
+  const text = 'Release 0.3.0 can start, until this version stores another restriction.';
+  await writeOutput(context, json, { allowed: true }, text);
 };
 
 const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOptions): Promise<void> => {
