@@ -97,6 +97,14 @@ describe('plan', () => {
     expect(planConsolidation(listing, none, { ...options, wait: { ...wait, bytes: 40 } }).files).toBe(1);
   });
 
+  it('stops deferring once the oldest file has waited long enough, although new files keep arriving', () => {
+    const listed = openListedFolder('');
+    listed.add({ name: 'old.json', size: 1, modified: 1_000, etag: 'v1' });
+    listed.add({ name: 'new.json', size: 1, modified: 1_499, etag: 'v1' });
+    const wait = { bytes: 50, forMs: 500, now: new Date(1_500) };
+    expect(planConsolidation([listed.folder()], none, { ...options, wait }).files).toBe(2);
+  });
+
   it('plans each file exactly once for any batch limits', () => {
     const sizes = fc.array(fc.nat(150), { maxLength: 60 });
     fc.assert(

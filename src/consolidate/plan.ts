@@ -69,7 +69,7 @@ export type PlanOptions = {
   /** Max input bytes per batch. */
   readonly batchBytes: number;
   readonly batchFiles: number;
-  /** Defers a group that is smaller than `bytes` and whose newest object is younger than `forMs`. */
+  /** Defers a group that is smaller than `bytes` and whose oldest object is younger than `forMs`. */
   readonly wait?: { readonly bytes: number; readonly forMs: number; readonly now: Date } | undefined;
 };
 
@@ -290,12 +290,12 @@ const sameGroup = (a: Batch['group'], b: Batch['group']): boolean =>
 const isToWait = (kept: KeptFiles, indexes: Uint32Array, { wait }: PlanOptions): boolean => {
   if (!wait) return false;
   let bytes = 0;
-  let newest = 0;
+  let oldest = Number.POSITIVE_INFINITY;
   for (const index of indexes) {
     bytes += kept.sizeAt(index);
-    newest = Math.max(newest, kept.modifiedAt(index));
+    oldest = Math.min(oldest, kept.modifiedAt(index));
   }
-  return bytes < wait.bytes && wait.now.getTime() - newest < wait.forMs;
+  return bytes < wait.bytes && wait.now.getTime() - oldest < wait.forMs;
 };
 
 const cutGroup = (
