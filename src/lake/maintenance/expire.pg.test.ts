@@ -68,6 +68,26 @@ describe('expiring snapshots', () => {
     expect((await keys()).filter((key) => key.endsWith('.stats'))).toEqual([keyOf(desk.lake.store, newest)]);
   });
 
+  it("keeps an expired data file that another engine added from outside the table's folder", async () => {
+    const name = await newTable();
+    const table = await loadTable(desk.lake, name);
+    const rows = "(SELECT 1::BIGINT AS id, 'A' AS area)";
+    const elsewhere = {
+      ...table,
+      metadata: { ...table.metadata, location: `${desk.lake.warehouse}/imported` },
+    };
+    await append(desk.lake, name, { add: await writeDataFiles(desk, elsewhere, rows) });
+    await desk.write(name, rows);
+    await compactTable(await deps(), name);
+    const foreign = async () => (await keys()).filter((key) => key.includes('/imported/'));
+    expect(await foreign()).toHaveLength(1);
+
+    const { snapshots } = await expireSnapshots(desk.lake, name, { olderThan: new Date(Date.now() + 1_000) });
+
+    expect(snapshots).toBe(2);
+    expect(await foreign()).toHaveLength(1);
+  });
+
   it('deletes only the files that no retained snapshot refers to', async () => {
     const name = await newTable();
     await desk.write(name, "(SELECT range AS id, 'A' AS area FROM range(4))");

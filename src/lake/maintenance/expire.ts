@@ -72,18 +72,17 @@ export const removeSnapshots = async (
   if (gone.length === 0 || !before) return { snapshots: 0, files: 0 };
   const live = await liveKeys(lake, { ...done.entry, metadata: done.metadata });
   const locations = [...(await reachable(lake, before, gone)), ...statisticsFiles(before)];
+  const folder = folderKey(lake, before);
+  // Files that another engine added from outside the folder belong to whoever put them there.
   const keys = locations
     .flatMap((location) => keyOf(lake.store, location) ?? [])
-    .filter((key) => !live.has(key));
-  const folder = folderKey(lake, before);
+    .filter((key) => key.startsWith(folder) && !live.has(key));
   if (!lake.recovery) {
     await deleteFiles(lake, folder, keys);
     return { snapshots: gone.length, files: keys.length };
   }
-  // Files that another engine added from outside the folder belong to whoever put them there.
-  const own = keys.filter((key) => key.startsWith(folder));
-  await releaseFiles(lake, folder, own);
-  return { snapshots: gone.length, files: 0, retained: own.length };
+  await releaseFiles(lake, folder, keys);
+  return { snapshots: gone.length, files: 0, retained: keys.length };
 };
 
 /**
